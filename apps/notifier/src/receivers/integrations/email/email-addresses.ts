@@ -8,7 +8,7 @@ interface EmailAddress {
 }
 
 /** The result of parsing an address list. On success, it contains at least one address. */
-export type ParsedAddresses = Result<{ addresses: readonly EmailAddress[] }>;
+type ParsedAddresses = Result<{ addresses: readonly EmailAddress[] }>;
 
 /**
  * Parses a `To` or `From` header, such as `Ops <ops@example.org>, oncall@example.org`, including comments and groups.

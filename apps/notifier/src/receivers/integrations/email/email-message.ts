@@ -10,7 +10,7 @@ import type { TextMap } from '@tocsin/go/maps';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { NotificationFacts } from '../../templates/notification-facts';
 import type { Rendering } from '../../templates/rendering';
-import { type ParsedAddresses, parseAddresses, parseStrictAddressList } from './email-addresses';
+import { parseAddresses, parseStrictAddressList } from './email-addresses';
 import type { EmailConfig } from './email.schema';
 
 /** A rendered email and its SMTP envelope. */
@@ -56,7 +56,7 @@ export function buildEmail(config: EmailConfig, rendering: Rendering, origin: Em
   const recipients = rendering.required(config.to, "'to'");
   const from = parseAddresses(sender);
   if (!from.ok) return toFailure(`parse 'from' addresses: ${from.error}`);
-  const [only, ...others] = listAddresses(from);
+  const [only, ...others] = from.addresses;
   if (only === undefined || others.length > 0) {
     return toFailure(`must be exactly one 'from' address (got: ${others.length + 1})`);
   }
@@ -101,7 +101,13 @@ export function buildEmail(config: EmailConfig, rendering: Rendering, origin: Em
     `--${boundary}--`,
     '',
   ];
-  return { ok: true, from: only, to: listAddresses(to), text: text.join('\r\n'), thread: root ?? id };
+  return {
+    ok: true,
+    from: only.address,
+    to: to.addresses.map(({ address }) => address),
+    text: text.join('\r\n'),
+    thread: root ?? id,
+  };
 }
 
 /** Renders the MIME parts, with the preferred one last. A fallback message has only a plain-text part. */
@@ -173,10 +179,6 @@ function headerLine(name: string, value: string): string {
     mailbox.name === '' ? mailbox.address : `${encodePhrase(mailbox.name)} <${mailbox.address}>`,
   );
   return `${name}: ${mailboxes.join(',\r\n ')}`;
-}
-
-function listAddresses(parsed: ParsedAddresses): string[] {
-  return parsed.ok ? parsed.addresses.map(({ address }) => address) : [];
 }
 
 /** Formats the `Date` header like Go's `time.RFC1123Z`. */

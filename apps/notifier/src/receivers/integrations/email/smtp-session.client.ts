@@ -132,10 +132,7 @@ export class SmtpSession {
     );
     const envelope = { from: mail.from, to: [...to], size: Buffer.byteLength(mail.text) };
     const { response, rejected, rejectedErrors } = await this.guard(signal, () =>
-      this.step<{ response?: string | undefined; rejected: string[]; rejectedErrors?: Error[] | undefined }>(
-        'deliver',
-        (done) => this.connection.send(envelope, text, done),
-      ),
+      this.step<SMTPConnection.SentMessageInfo>('deliver', (done) => this.connection.send(envelope, text, done)),
     );
     const [error] = rejectedErrors ?? [];
     return {
@@ -233,18 +230,12 @@ function toSmtpFailure(what: string, error: unknown): SmtpFailure {
   // Node reports one error for each IP address of the host. Use the first error.
   if (error instanceof AggregateError && error.errors.length > 0) return toSmtpFailure(what, error.errors[0]);
   if (!(error instanceof Error)) return new SmtpFailure(`${what}: ${String(error)}`, 0);
-  const { response, responseCode, command } = error as Error & SmtpDetails;
+  const { response, responseCode, command } = error as SMTPConnection.SMTPError;
   const replyCode = responseCode ?? (error instanceof SmtpFailure ? error.replyCode : 0);
   return new SmtpFailure(
     `${commands[command ?? ''] ?? what}: ${response || describeNetworkError(error.message)}`,
     replyCode,
   );
-}
-
-interface SmtpDetails {
-  readonly response?: string;
-  readonly responseCode?: number;
-  readonly command?: string;
 }
 
 /** The options that control how Tocsin resolves and connects to mail servers. */

@@ -12,7 +12,19 @@ import {
 import { tableFields } from '../../settings/group-chat.schema';
 import { type ConfigOf, integrationSettings } from '../../settings/integration-settings.schema';
 
-const fields = tableFields('Mattermost');
+/** The settings that both the integration and each of its `attachments` have, in Alertmanager's order. */
+const attachmentFields = {
+  authorName: text,
+  authorLink: text,
+  authorIcon: text,
+  title: text,
+  titleLink: text,
+  fields: tableFields('Mattermost'),
+  thumbUrl: text,
+  footer: text,
+  footerIcon: text,
+  imageUrl: text,
+};
 
 /** Source: Alertmanager configuration, `mattermost_config`. */
 export const mattermost = integrationSettings({
@@ -27,16 +39,9 @@ export const mattermost = integrationSettings({
     fallback: textOr('{{ template "mattermost.default.fallback" . }}'),
     color: textOr('{{ template "mattermost.default.color" . }}'),
     pretext: text,
-    authorName: text,
-    authorLink: text,
-    authorIcon: text,
+    ...attachmentFields,
     title: textOr('{{ template "mattermost.default.title" . }}'),
     titleLink: textOr('{{ template "mattermost.default.titlelink" . }}'),
-    fields,
-    thumbUrl: text,
-    footer: text,
-    footerIcon: text,
-    imageUrl: text,
     iconUrl: text,
     iconEmoji: text,
     attachments: subsections({
@@ -44,16 +49,7 @@ export const mattermost = integrationSettings({
       color: text,
       pretext: text,
       text,
-      authorName: text,
-      authorLink: text,
-      authorIcon: text,
-      title: text,
-      titleLink: text,
-      fields,
-      thumbUrl: text,
-      footer: text,
-      footerIcon: text,
-      imageUrl: text,
+      ...attachmentFields,
     }),
     type: text,
     props: subsection({ card: text }),

@@ -1,3 +1,4 @@
+import { hasEntries, mapValues } from '@tocsin/common/records';
 import { mapOrEmpty, secret } from '@tocsin/config/decode';
 import { HIDDEN, type Secret } from '@tocsin/config/secret';
 import type { HttpConfig } from '@tocsin/http/client/http-config';
@@ -26,10 +27,7 @@ export const MAX_ACTIONS = 3;
 /** The headers of an HTTP action. They are secret, because they often hold credentials for the action's server. */
 const secretHeaders: Field<Readonly<Record<string, Secret>>> = {
   decoder: mapOrEmpty(secret),
-  show: (headers) => {
-    const shown = Object.entries(headers).map(([name, value]) => [name, value.toString()] as const);
-    return shown.length > 0 ? Object.fromEntries(shown) : undefined;
-  },
+  show: (headers) => (hasEntries(headers) ? mapValues(headers, String) : undefined),
 };
 
 /** The buttons of a notification. Source: ntfy, `parseActions`. */

@@ -113,18 +113,10 @@ export const slack = integrationSettings({
     const isIndependent = hasToken || own.httpConfig?.authorization != null || isSet(own.apiUrl);
     const appToken = isIndependent ? own.appToken : global.slack_app_token;
     const appTokenFile = isIndependent ? own.appTokenFile : global.slack_app_token_file;
+    const common = { actions, postUpdatesToThread, appUrl, appToken, appTokenFile };
     // With an app token, messages go to `app_url`, so `api_url` is cleared.
-    if (isSet(appToken) || isSet(appTokenFile)) {
-      return { actions, postUpdatesToThread, appUrl, appToken, appTokenFile, apiUrl: new Secret(''), apiUrlFile: '' };
-    }
-    return {
-      actions,
-      postUpdatesToThread,
-      appUrl,
-      appToken,
-      appTokenFile,
-      ...ownOrGlobal(own, 'apiUrl', global, 'slack_api_url'),
-    };
+    if (hasEither(common, 'appToken')) return { ...common, apiUrl: new Secret(''), apiUrlFile: '' };
+    return { ...common, ...ownOrGlobal(own, 'apiUrl', global, 'slack_api_url') };
   },
   checksWithGlobal(config) {
     const hasToken = hasEither(config, 'appToken');

@@ -1,3 +1,4 @@
+import { mapValues } from '@tocsin/common/records';
 import type { TextMap } from '@tocsin/go/maps';
 import type { HttpClient } from '@tocsin/http/client/http-client.client';
 import { type HttpFailure, isSuccess } from '@tocsin/http/client/http-result';
@@ -45,9 +46,9 @@ export class SnsHttp {
     // The SDK would treat HTML that happens to be valid XML as a success.
     if (isSuccess(result.status) && /<html[\s>]/i.test(result.body))
       throw new Error('expected a response from AWS, got a web page, perhaps the login of a proxy');
-    const received = Object.entries(result.headers).map(([name, value = '']) => [name, String(value)] as const);
+    const received = mapValues(result.headers, (value = '') => String(value));
     return {
-      response: { statusCode: result.status, headers: Object.fromEntries(received), body: Buffer.from(result.body) },
+      response: { statusCode: result.status, headers: received, body: Buffer.from(result.body) },
     };
   }
 
@@ -69,9 +70,11 @@ function isBody(body: unknown): body is string | Uint8Array {
 
 function buildUrl({ protocol, hostname, port, path, query = {} }: SdkRequest): string {
   const parameters = Object.entries(query).flatMap(([name, value]) =>
-    (Array.isArray(value) ? value : [value]).map((item) =>
-      item === null ? encodeURIComponent(name) : `${encodeURIComponent(name)}=${encodeURIComponent(item)}`,
-    ),
+    [value]
+      .flat()
+      .map((item) =>
+        item === null ? encodeURIComponent(name) : `${encodeURIComponent(name)}=${encodeURIComponent(item)}`,
+      ),
   );
   const host = hostname.includes(':') && !hostname.startsWith('[') ? `[${hostname}]` : hostname;
   return `${protocol}//${host}${port === undefined ? '' : `:${port}`}${path}${parameters.length > 0 ? '?' : ''}${parameters.join('&')}`;

@@ -74,20 +74,16 @@ export function buildCallTwiml(facts: NotificationFacts): string {
     firing: first ? [first] : [],
   });
   const summary = (first && labelValue(first.annotations, 'summary')) ?? '';
+  const otherCount = facts.firing.length - 1;
   const parts = [
     facts.status === 'firing' ? 'Alert from Tocsin' : 'Resolved',
     toSpeech(title, MAX_LENGTH.title),
     toSpeech(summary, MAX_LENGTH.summary),
     toSpeech(why, MAX_LENGTH.why),
-    describeOtherAlerts(facts.firing.length - 1),
+    otherCount > 0 ? `This call is also for ${formatCount(otherCount, 'other alert')}` : '',
     links === undefined ? '' : KEY_PROMPT,
   ];
   const sentences = parts.filter((part) => part !== '').map((part) => (/[.!?]$/.test(part) ? part : `${part}.`));
   const keyUrl = links === undefined ? null : `${links.acknowledge}?do=key`;
   return buildTwiml({ speech: sentences.join(' '), times: 3, keyUrl });
-}
-
-function describeOtherAlerts(count: number): string {
-  if (count <= 0) return '';
-  return `This call is also for ${formatCount(count, 'other alert')}`;
 }

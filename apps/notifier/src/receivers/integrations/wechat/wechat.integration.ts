@@ -92,7 +92,7 @@ export function buildWechatMessage(config: WechatConfig, rendering: Rendering): 
 }
 
 /** Error codes for expired or invalid tokens. Source: WeChat, global error codes. */
-const EXPIRED_TOKEN: ReadonlySet<number> = new Set([40_014, 42_001]);
+const EXPIRED_TOKEN: ReadonlySet<unknown> = new Set([40_014, 42_001]);
 
 /** The error codes that mean that WeChat is busy or rate limiting. Source: WeChat, global error codes. */
 const BUSY: ReadonlySet<unknown> = new Set([-1, 45_009, 45_011, 45_033]);
@@ -102,7 +102,7 @@ function messageOutcome({ body }: HttpResponse, onTokenExpired: () => void): Del
   const json = parseJsonObject(body);
   const code = json?.['errcode'] ?? (json === null ? -1 : 0);
   if (code === 0) return DELIVERED;
-  const isTokenExpired = typeof code === 'number' && EXPIRED_TOKEN.has(code);
+  const isTokenExpired = EXPIRED_TOKEN.has(code);
   if (isTokenExpired) onTokenExpired();
   const kind = isTokenExpired || BUSY.has(code) ? 'retryable' : 'rejected';
   const message = json === null ? `no JSON in the response from WeChat: ${body}` : getStringProperty(json, 'errmsg');
