@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { clamp } from '@tocsin/common/order';
 import { isLate, type LastPush } from '@tocsin/api/pushes';
 import type { InstantQueryData, RangeQueryData } from '@tocsin/api/queries';
 import type { Omissions } from '@tocsin/api/reloads';
@@ -116,7 +117,7 @@ export class DatasourceClient {
    */
   async loadAlertGraph({ labels, startsAtMs }: { labels: Labels; startsAtMs: number }): Promise<AlertGraph | null> {
     const endMs = this.clock.nowMs();
-    const rangeMs = Math.min(24, Math.max(1, Math.ceil((2 * (endMs - startsAtMs)) / HOUR_MS))) * HOUR_MS;
+    const rangeMs = clamp(Math.ceil((2 * (endMs - startsAtMs)) / HOUR_MS), 1, 24) * HOUR_MS;
     const range = { startMs: endMs - rangeMs, endMs, stepMs: rangeMs / 120 };
     try {
       const rules = await this.evaluator.get(buildRulesPath(readAlertName(labels), labels), GRAPH_TIMEOUT_MS);

@@ -12,13 +12,13 @@ const SERIES_QUERY = { 'match[]': 'A series selector.', start: 'Start of the per
 const STRINGS = { type: 'array', items: { type: 'string' } };
 
 /** Describes a route that forwards to `/api/v1/PATH` of the evaluator. */
-function describeQuery(path: string, facts: Pick<Operation, 'id' | 'query' | 'response'>): Operation {
-  return {
+function ForwardedOperation(path: string, facts: Pick<Operation, 'id' | 'query' | 'response'>): MethodDecorator {
+  return Operation({
     ...facts,
     summary: `Forwards the request to the evaluator's \`/api/v1/${path}\``,
     isInternal: true,
     isForwarded: true,
-  };
+  });
 }
 
 /**
@@ -47,13 +47,11 @@ export class EvaluatorController {
 
   @Get('rules')
   @Requires('viewer')
-  @Operation(
-    describeQuery('rules', {
-      id: 'listRules',
-      response: 'Rules',
-      query: { type: '`alert` or `record`.', exclude_alerts: '`true` leaves out the alerts.' },
-    }),
-  )
+  @ForwardedOperation('rules', {
+    id: 'listRules',
+    response: 'Rules',
+    query: { type: '`alert` or `record`.', exclude_alerts: '`true` leaves out the alerts.' },
+  })
   rules(@Res() reply: FastifyReply): Promise<void> {
     return this.forwardQuery('rules', reply);
   }
@@ -75,91 +73,81 @@ export class EvaluatorController {
 
   @Get('metrics/query')
   @Requires('viewer')
-  @Operation(
-    describeQuery('query', {
-      id: 'query',
-      response: 'InstantQueryData',
-      query: { query: 'Required. PromQL.', time: 'Default: now.' },
-    }),
-  )
+  @ForwardedOperation('query', {
+    id: 'query',
+    response: 'InstantQueryData',
+    query: { query: 'Required. PromQL.', time: 'Default: now.' },
+  })
   query(@Res() reply: FastifyReply): Promise<void> {
     return this.forwardQuery('query', reply);
   }
 
   @Get('metrics/query_range')
   @Requires('viewer')
-  @Operation(
-    describeQuery('query_range', {
-      id: 'queryRange',
-      response: 'RangeQueryData',
-      query: {
-        query: 'Required. PromQL.',
-        start: 'Required. Start of the period.',
-        end: 'Required. End of the period.',
-        step: 'Required. Such as `15s`.',
-      },
-    }),
-  )
+  @ForwardedOperation('query_range', {
+    id: 'queryRange',
+    response: 'RangeQueryData',
+    query: {
+      query: 'Required. PromQL.',
+      start: 'Required. Start of the period.',
+      end: 'Required. End of the period.',
+      step: 'Required. Such as `15s`.',
+    },
+  })
   queryRange(@Res() reply: FastifyReply): Promise<void> {
     return this.forwardQuery('query_range', reply);
   }
 
   @Get('metrics/series')
   @Requires('viewer')
-  @Operation(describeQuery('series', { id: 'listSeries', response: 'Labels[]', query: SERIES_QUERY }))
+  @ForwardedOperation('series', { id: 'listSeries', response: 'Labels[]', query: SERIES_QUERY })
   listSeries(@Res() reply: FastifyReply): Promise<void> {
     return this.forwardQuery('series', reply);
   }
 
   @Get('metrics/labels')
   @Requires('viewer')
-  @Operation(describeQuery('labels', { id: 'listLabelNames', response: STRINGS, query: SERIES_QUERY }))
+  @ForwardedOperation('labels', { id: 'listLabelNames', response: STRINGS, query: SERIES_QUERY })
   listLabelNames(@Res() reply: FastifyReply): Promise<void> {
     return this.forwardQuery('labels', reply);
   }
 
   @Get('metrics/metadata')
   @Requires('viewer')
-  @Operation(
-    describeQuery('metadata', {
-      id: 'listMetadata',
-      response: { type: 'object' },
-      query: { metric: 'Only of this metric.' },
-    }),
-  )
+  @ForwardedOperation('metadata', {
+    id: 'listMetadata',
+    response: { type: 'object' },
+    query: { metric: 'Only of this metric.' },
+  })
   listMetadata(@Res() reply: FastifyReply): Promise<void> {
     return this.forwardQuery('metadata', reply);
   }
 
   @Get('metrics/targets')
   @Requires('viewer')
-  @Operation(
-    describeQuery('targets', {
-      id: 'listTargets',
-      response: 'Targets',
-      query: { state: '`active`, `dropped` or `any`.' },
-    }),
-  )
+  @ForwardedOperation('targets', {
+    id: 'listTargets',
+    response: 'Targets',
+    query: { state: '`active`, `dropped` or `any`.' },
+  })
   listTargets(@Res() reply: FastifyReply): Promise<void> {
     return this.forwardQuery('targets', reply);
   }
 
   @Get('metrics/format_query')
   @Requires('viewer')
-  @Operation(
-    describeQuery('format_query', {
-      id: 'formatQuery',
-      response: { type: 'string' },
-      query: { query: 'Required. PromQL.' },
-    }),
-  )
+  @ForwardedOperation('format_query', {
+    id: 'formatQuery',
+    response: { type: 'string' },
+    query: { query: 'Required. PromQL.' },
+  })
   formatQuery(@Res() reply: FastifyReply): Promise<void> {
     return this.forwardQuery('format_query', reply);
   }
 
   @Get('metrics/label/:name/values')
   @Requires('viewer')
-  @Operation(describeQuery('label/{name}/values', { id: 'listLabelValues', response: STRINGS, query: SERIES_QUERY }))
+  @ForwardedOperation('label/{name}/values', { id: 'listLabelValues', response: STRINGS, query: SERIES_QUERY })
   labelValues(@Param('name') name: string, @Res() reply: FastifyReply): Promise<void> {
     return this.forwardQuery(`label/${encodePathSegment(name)}/values`, reply);
   }

@@ -1,6 +1,7 @@
 // Checks whether a rule has data to evaluate. A rule such as "disk is full" returns nothing both when the disk has
 // space and when its exporter is down, so the rule's own result can't tell these cases apart.
-import { createLabels, type Labels, labelValue } from '@tocsin/labels/label-set';
+import { filterEntries } from '@tocsin/common/records';
+import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { Expression, LabelMatcher, VectorSelector } from '@tocsin/promql/ast';
 import { findComparedValue } from '@tocsin/promql/compared-value';
 import { replaceSelectors } from '@tocsin/promql/expressions';
@@ -91,9 +92,9 @@ export function buildDataQueries(rule: EvaluatedRule, labels: Labels): DataQueri
 
 /** Returns the alert's labels that come from its series, not from the rule or the external labels. */
 export function listSeriesLabels({ labels: own, sentLabels = {} }: EvaluatedRule, labels: Labels): Labels {
-  const isFromSeries = ([name, value]: [string, string]): boolean =>
+  const isFromSeries = (name: string, value: string): boolean =>
     name !== 'alertname' && !Object.hasOwn(own, name) && sentLabels[name] !== value;
-  return createLabels(Object.entries(labels).filter(isFromSeries));
+  return filterEntries(labels, isFromSeries);
 }
 
 function narrow({ selector, shares }: ExpressionInput, labels: readonly LabelMatcher[]): VectorSelector {

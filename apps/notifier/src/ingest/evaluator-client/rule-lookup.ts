@@ -66,7 +66,7 @@ export function buildRulesPath(alertname: string, labels: Labels): string {
     return true;
   });
   const alertLabels = JSON.stringify(createLabels(sent));
-  return `api/v1/rules?${new URLSearchParams({ type: 'alert', 'rule_name[]': alertname, alert_labels: alertLabels }).toString()}`;
+  return `api/v1/rules?${new URLSearchParams({ type: 'alert', 'rule_name[]': alertname, alert_labels: alertLabels })}`;
 }
 
 /** Extracts `data` from a response in the format of Prometheus's API, or returns why there is none. */
