@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import type { Secret } from '@tocsin/config/secret';
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { DEFAULT_HTTP_CONFIG, type HttpConfig, NO_PROXY_CONFIG } from '@tocsin/http/client/http-config';
@@ -101,14 +102,12 @@ export class OpenIdClient {
 
   /** Asks for the provider's endpoints at the first login, so that Tocsin starts even while the provider is down. */
   private discover(method: AuthMethod): Promise<Configuration> {
-    const discovery =
-      this.discoveriesByMethod.get(method) ??
+    return getOrAdd(this.discoveriesByMethod, method, () =>
       this.fetchConfiguration(method).catch((error: unknown) => {
         this.discoveriesByMethod.delete(method);
         throw new Error(`cannot use the issuer ${displayUrl(this.config.issuer)}: ${describeProviderError(error)}`);
-      });
-    this.discoveriesByMethod.set(method, discovery);
-    return discovery;
+      }),
+    );
   }
 
   private async fetchConfiguration(method: AuthMethod): Promise<Configuration> {

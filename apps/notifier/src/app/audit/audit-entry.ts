@@ -37,8 +37,8 @@ export function limitFields({ login, via }: Actor, { action, id, summary }: Audi
 
 /** Converts a change to the form in which the timeline's stores keep it. */
 export function toAuditEvent(change: Actor & AuditedChange, atMs: number, key: string): TimelineEvent {
-  const { login, via, action, id, summary } = change;
-  const detail: AuditDetail = { key, login, via, action, ...(id !== undefined && { id }) };
+  const { summary, ...fields } = change;
+  const detail: AuditDetail = { key, ...fields };
   return { atMs, kind: 'system', message: summary, detail: { ...detail } };
 }
 

@@ -21,13 +21,10 @@ export class AdministrationSnapshotService {
     if (key === null) throw new Error('the signing key cannot be read');
     yield ['link-key', key];
     for (const config of await this.usedConfigs.all()) yield ['used-config', JSON.stringify(config)];
-    yield* this.readAuditLog();
-  }
 
-  /** Leaves out corrupt lines, because a restore would reject the whole backup. */
-  private async *readAuditLog(): AsyncGenerator<SnapshotEntry> {
     for await (const batches of this.audit.batchesOldestFirst()) {
       for (const line of batches.flatMap(({ text }) => text.split('\n'))) {
+        // A restore would reject the whole backup because of a corrupt line.
         if (decodeEvent(line)?.detail !== undefined) yield ['audit', line];
       }
     }

@@ -91,7 +91,7 @@ export class ImportAlertmanagerService {
     const count = await this.writer.importPeerSilences(result.silences);
     await progress.write('done');
     log.info('Imported silences from --cluster.peer', { silences: count });
-    const message = `Imported from a running Alertmanager: ${formatCount(count, 'silence', 'silences')}`;
+    const message = `Imported from a running Alertmanager: ${formatCount(count, 'silence')}`;
     timeline.record({ atMs: nowMs, kind: 'system', message, detail: { silences: count } });
   }
 
@@ -109,7 +109,7 @@ export class ImportAlertmanagerService {
       atMs: backend.clock.nowMs(),
       kind: 'system',
       message:
-        `Imported from Alertmanager: ${formatCount(counts.silences, 'silence', 'silences')}, ` +
+        `Imported from Alertmanager: ${formatCount(counts.silences, 'silence')}, ` +
         `${formatCount(counts.notifications, 'notification log entry', 'notification log entries')}; ` +
         `${faults.length} unreadable, ${counts.unmapped} without a matching group`,
       detail: { ...counts, faults: faults.slice(0, MAX_LINES) },

@@ -105,7 +105,7 @@ export class ImportWriterService {
       groups.map(({ groupId, changes }) => ({ groupId, fence: null, changes, arms: [] })),
     );
     const written = groups.filter((_, index) => results[index] === 'written');
-    await records.expire(written.map(({ groupId, expiresAtMs }) => ({ groupId, expiresAtMs })));
+    await records.expire(written);
     for (const { groupKey, integration } of unmapped.slice(0, MAX_LINES)) {
       log.info('Notification log entry of Alertmanager has no matching group', { groupKey, integration });
     }

@@ -23,13 +23,15 @@ export interface ImportedGroup {
   expiresAtMs: number;
 }
 
+type UnmappedEntry = Pick<SavedNotification, 'groupKey' | 'integration'>;
+
 /** The notification records to write for an imported notification log, and the entries that are skipped. */
 interface RecordPlan {
   readonly groups: readonly ImportedGroup[];
   /** Number of notifications that Alertmanager would have deleted by now. */
   readonly expired: number;
   /** Notifications whose group or integration does not exist in the configuration. */
-  readonly unmapped: readonly { readonly groupKey: string; readonly integration: string }[];
+  readonly unmapped: readonly UnmappedEntry[];
 }
 
 /** Converts Alertmanager's notification log into records for the groups that have the same keys. */
@@ -41,7 +43,7 @@ export function planRecords(
 ): RecordPlan {
   const lookup = new GroupKeyLookup(routes);
   const groups = new Map<string, ImportedGroup>();
-  const unmapped: SavedNotification[] = [];
+  const unmapped: UnmappedEntry[] = [];
   let expired = 0;
   for (const notification of saved) {
     const { groupKey, receiver, integration, expiresAtMs } = notification;
@@ -50,18 +52,14 @@ export function planRecords(
       continue;
     }
     const groupIds = isIntegration(integration) ? lookup.groupIds(groupKey, receiver) : [];
-    if (groupIds.length === 0) unmapped.push(notification);
+    if (groupIds.length === 0) unmapped.push({ groupKey, integration });
     for (const groupId of groupIds) {
       const group = getOrAdd(groups, groupId, () => ({ groupId, changes: [], expiresAtMs }));
       group.changes.push(toRecordChange(notification, nowMs));
       group.expiresAtMs = Math.max(group.expiresAtMs, expiresAtMs);
     }
   }
-  return {
-    groups: [...groups.values()],
-    expired,
-    unmapped: unmapped.map(({ groupKey, integration }) => ({ groupKey, integration })),
-  };
+  return { groups: [...groups.values()], expired, unmapped };
 }
 
 function toRecordChange(

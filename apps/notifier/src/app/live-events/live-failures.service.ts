@@ -167,8 +167,6 @@ function createNotifiedTest(records: GroupRecords): GroupFailures['hasNotified']
 }
 
 function toChangeKey({ count, groups }: LiveFailures): string {
-  const marks = Array.from(groups, ([id, { integrations, retrying, unreachable, isLasting }]) => {
-    return [id, integrations, retrying, unreachable, isLasting];
-  });
-  return JSON.stringify([count, ...marks]);
+  // JSON leaves out `hasNotified`, which is a function.
+  return JSON.stringify([count, ...groups]);
 }

@@ -108,10 +108,9 @@ export class LiveFeedService {
   }
 
   private hasRoomFor(owner: string | null): boolean {
-    const owners = Array.from(this.clients, (client) => client.owner);
-    const own = countIf(owners, (one) => one === owner);
+    const own = countIf(this.clients, (client) => client.owner === owner);
     if (owner === null) return own < MAX_CLIENTS;
-    return own < MAX_CLIENTS_PER_LOGIN && countIf(owners, (one) => one !== null) < MAX_CLIENTS;
+    return own < MAX_CLIENTS_PER_LOGIN && countIf(this.clients, (client) => client.owner !== null) < MAX_CLIENTS;
   }
 
   private async *eventsFor(client: LiveClient, lastId: string | null): AsyncGenerator<string> {
