@@ -121,7 +121,7 @@ describe('MergeBackService', () => {
     await notifier.mergeBack(local, false);
     const { lastNotified, silences, acknowledgements, alerts } = await contents(shared);
     expect(acknowledgements).toMatchObject([{ acknowledgements: [{ by: 'them' }] }]);
-    expect(lastNotified[0]).toMatchObject({ firing: ['theirs', 'mine'] });
+    expect(lastNotified[0]).toMatchObject({ firing: ['theirs'], open: ['theirs', 'mine'] });
     expect(silences).toMatchObject([{ comment: 'theirs' }]);
     expect(alerts[0]).toMatchObject({ fingerprint: 'firing', endsAtMs: nowMs - 1 });
   });
@@ -249,7 +249,7 @@ describe('MergeBackService', () => {
     await notify(local.ports, 'g', nowMs + 5, 'firing');
     await notifier.mergeBack(local, false);
     const { lastNotified } = await contents(shared);
-    expect(lastNotified[0]).toMatchObject({ firing: ['firing', 'unknown'] });
+    expect(lastNotified[0]).toMatchObject({ firing: ['firing'], open: ['firing', 'unknown'] });
     await notifier.loadRecords('g');
     expect(notifier.replica.groups().get('g')?.get(INTEGRATION)?.lastNotified).toEqual(lastNotified[0]);
   });

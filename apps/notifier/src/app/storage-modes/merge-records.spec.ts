@@ -137,6 +137,12 @@ describe('mergeRecords', () => {
         sent(9, ['b'], ['a'], undefined, 8),
       ],
       [
+        'sends an alert again that the other notifier may have reported as resolved in between',
+        sent(5, ['a', 'b'], []),
+        sent(9, ['a'], [], undefined, 8),
+        sent(10, ['a'], [], ['a', 'b'], 8),
+      ],
+      [
         'keeps alerts open if it is unknown whether they were sent as resolved last',
         sent(5, ['a'], ['b']),
         sent(6, ['b'], ['a']),
@@ -158,7 +164,7 @@ describe('mergeRecords', () => {
         'takes the later one if it was decided after the earlier one was delivered (on_muted: close)',
         sent(5, ['a', 'b'], [], ['a', 'b']),
         sent(9, ['c'], ['a'], ['c'], 8),
-        sent(10, ['c', 'b'], ['a'], ['c', 'b'], 8),
+        sent(10, ['c'], ['a'], ['c', 'b'], 8),
       ],
       [
         'replaces both if they were sent at the same time and one includes the other',

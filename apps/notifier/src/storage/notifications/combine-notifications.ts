@@ -17,6 +17,8 @@ export function isLater(notification: DeliveredNotification, other: DeliveredNot
  *
  * If their deliveries overlapped, it is unknown which one the receiver got last. An alert on which they disagree is
  * then kept in `open` but removed from `firing`, so that the next notification reports it whether it fires or resolves.
+ * If they didn't overlap, the same goes for an alert that only `earlier` lists, because the other notifier may have
+ * reported it as resolved in between.
  *
  * Returns `later` itself if `earlier` adds nothing.
  */
@@ -28,8 +30,9 @@ export function combineNotifications(
   const isNew = (fingerprint: string): boolean => !mentioned.has(fingerprint);
   // A sequence number doubles as the time of the notification's flush, so it can be compared with a delivery time.
   const isOrderKnown = later.sequence > earlier.atMs;
-  const maybeResolved = new Set(isOrderKnown ? [] : [...notFiring(earlier), ...notFiring(later)]);
-  const firing = [...later.firing, ...earlier.firing.filter(isNew)].filter((one) => !maybeResolved.has(one));
+  const onlyEarlier = earlier.firing.filter(isNew);
+  const maybeResolved = new Set(isOrderKnown ? onlyEarlier : [...notFiring(earlier), ...notFiring(later)]);
+  const firing = [...later.firing, ...onlyEarlier].filter((one) => !maybeResolved.has(one));
   const resolved = [...later.resolved, ...earlier.resolved.filter(isNew)];
   const openBefore = openFingerprints(earlier);
   const open = unique([...openFingerprints(later), ...(isOrderKnown ? openBefore.filter(isNew) : openBefore)]);
