@@ -174,6 +174,17 @@ describe('a route that comes back', () => {
     expect(messages.slice(-2)).toEqual(['4m alice resolved', '54m alice firing']);
   });
 
+  it('does not bring back an acknowledgement that was removed before its alerts went to another receiver', async () => {
+    const { messages, fire, acknowledge, edit } = await startEscalation('reload');
+    await fire();
+    await acknowledge();
+    await edit('another matcher');
+    await acknowledge('DELETE');
+    await edit('another receiver');
+    await edit('original');
+    expect(messages.slice(-2)).toEqual(['4m alice firing', '6m alice firing']);
+  });
+
   it('starts its steps from the beginning', async () => {
     const { notifier, messages, fire, edit } = await startEscalation('reload');
     await fire();

@@ -291,11 +291,14 @@ describe('rule 7: an acknowledgement covers the alerts that the person could hav
     expect(await listPages({ 0: 'alice' }, events)).toEqual(['21:00 alice: db1, db2']);
   });
 
-  it('and does not come back with an earlier route after it was removed', async () => {
-    const removed: NightEvent = { ...at(6), kind: 'unacknowledges' };
-    const returns: NightEvent = { ...at(121), kind: 'fires', alert: 'db1', isCutOff: true };
-    const before = [fires(0), acknowledges(2, ['db1']), edit(4, 'another matcher'), removed, isCutOff(12)];
-    const pages = await listPages({ 0: 'alice' }, [...before, edit(120, 'original'), returns], { endMs: 3 * HOUR_MS });
+  it.each<[string, NightEvent]>([
+    ['removed', { ...at(6), kind: 'unacknowledges' }],
+    ['shortened', acknowledges(5, ['db1'], 1)],
+  ])('and does not come back with an earlier route after it was %s', async (_, ends) => {
+    const before = [fires(0), acknowledges(2, ['db1']), edit(4, 'another matcher'), ends, isCutOff(12)];
+    const pages = await listPages({ 0: 'alice' }, [...before, edit(120, 'original'), fires(121)], {
+      endMs: 3 * HOUR_MS,
+    });
     expect(pages).toEqual(['21:00 alice: db1', '21:06 alice: db1', '23:01 alice: db1']);
   });
 

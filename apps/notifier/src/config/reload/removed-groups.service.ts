@@ -78,7 +78,7 @@ export class RemovedGroupsService {
       if (this.isInUse(removed)) continue;
       try {
         // Someone may have acknowledged an alert on a notifier that still had the previous configuration.
-        await this.carryOver.carryOver(removed.previousGroups, this.active, 'move');
+        await this.carryOver.carryOver(removed.previousGroups, this.active);
         const groups = await this.retirement.retireAll(removed.groups);
         const rest = groups.length > 0 ? [{ ...removed, groups }] : [];
         if (rest.length === 0) await this.retirement.removeDueTimes(removed);

@@ -5,7 +5,12 @@ import { isImplausiblyInFuture } from '@tocsin/common/time/set-back';
 import { retryConflicts } from '../../storage/shared-rows/change-rows.service';
 import { Timeline } from '../../storage/timeline/timeline-event';
 import { AcknowledgeableGroups } from './acknowledgeable-groups.service';
-import { AcknowledgementStore, type GroupAcknowledgements } from './acknowledgement';
+import {
+  AcknowledgementStore,
+  carryOverAcknowledgements,
+  type GroupAcknowledgements,
+  listReopenedAlerts,
+} from './acknowledgement';
 import type { AcknowledgeableGroup, AcknowledgementChange } from './acknowledgement-change';
 
 /** Stores changes to acknowledgements, for the services that decide them. */
@@ -45,6 +50,7 @@ export class ChangeAcknowledgementsService {
       const change = decide(group, known, changedAtMs);
       if (change.write === undefined) return change;
       const row = { groupId, changedAtMs, acknowledgements: change.write.acknowledgements };
+      await this.updateFormerGroups(row);
       const write = { kind: 'store', expectedVersion: known?.version ?? 0, row } as const;
       if ((await store.write([write])) === 'conflict') return 'conflict';
       if (change.write.event === undefined) return change;
@@ -53,6 +59,26 @@ export class ChangeAcknowledgementsService {
       return change;
     });
     return result;
+  }
+
+  /**
+   * Repeats an unacknowledgement or a reassignment in the groups that a route edit has moved its alerts out of. Their
+   * entries would otherwise apply again if the edit were undone. Call it first, so that a crash can't leave one behind.
+   */
+  private async updateFormerGroups(changed: GroupAcknowledgements): Promise<void> {
+    const reopened = listReopenedAlerts(changed);
+    if (reopened.size === 0) return;
+    for (const { groupId, acknowledgements } of [...this.store.values()]) {
+      const listed = acknowledgements.flatMap((one) => Object.keys(one.alerts)).filter((one) => reopened.has(one));
+      if (listed.length === 0 || groupId === changed.groupId) continue;
+      const alerts = new Set(listed);
+      for (const { fingerprint } of this.groups.group(groupId)?.members ?? []) alerts.delete(fingerprint);
+      await retryConflicts(`the acknowledgement of group ${groupId}`, async () => {
+        const known = this.store.get(groupId);
+        const row = known && carryOverAcknowledgements(groupId, known, [{ row: changed, alerts }]);
+        return row ? this.store.write([{ kind: 'store', expectedVersion: known.version, row }]) : 'unchanged';
+      });
+    }
   }
 
   /** Requests an early flush. Never throws, because the next regular flush sends the notifications anyway. */
