@@ -37,7 +37,7 @@ const first = Number(values.seed ?? Math.floor(Math.random() * 2 ** 30));
 if (values.part === undefined) await playAll();
 else await playPart(Number(values.part));
 
-/** Seeds are distributed evenly, so that all processes finish at about the same time. */
+/** Each process gets a range of seeds. Taking turns would give one of them all storms, whose seeds are even. */
 async function playAll(): Promise<void> {
   console.log(`${traces} traces from seed ${first} on, in ${jobs} processes`);
   const beganMs = performance.now();
@@ -68,7 +68,8 @@ async function playAll(): Promise<void> {
 async function playPart(part: number): Promise<void> {
   // A trace throws hundreds of errors whose stacks no one reads.
   Error.stackTraceLimit = 0;
-  for (let seed = first + part; seed < first + traces; seed += jobs) {
+  const getFirstSeed = (index: number): number => first + Math.floor((traces * index) / jobs);
+  for (let seed = getFirstSeed(part); seed < getFirstSeed(part + 1); seed++) {
     const report = await (values.nights ? checkNight : values.evaluators ? checkEvaluators : reportOfTrace)(seed);
     process.send?.({ seed, report } satisfies Played);
   }
