@@ -1,5 +1,5 @@
-import { joinShown } from '@tocsin/common/format-count';
 // Replays the rules of a backtest, and turns their alerts into what a notifier would have received.
+import { joinShown } from '@tocsin/common/format-count';
 import {
   ChangeReplay,
   type ReplayChangesOptions,

@@ -132,7 +132,7 @@ describe('tocsin receivers test', () => {
   it.each([
     ['an invalid label', ['x', '--label=a!=b'], /labels must be specified as name=value pairs: a!=b/],
     ['no name', [], /required argument 'NAME' not provided/],
-    ['two names', ['x', 'y'], /unexpected y after NAME/],
+    ['two names', ['x', 'y'], /unexpected y: expected only NAME/],
     ['an unknown receiver', ['x'], /: 404: unknown receiver "x"/],
   ])('rejects %s', async (_, argv, message) => {
     const { code, out, err } = await test(...argv);

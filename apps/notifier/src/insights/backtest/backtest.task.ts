@@ -61,7 +61,6 @@ const GRACE_MS = 3_600_000;
 
 /** Simulates what the notifier would have done with two configurations. It sends and stores nothing. */
 export class BacktestRun {
-  /** The pipeline's services require a metrics object. This one is never exposed for scraping. */
   constructor(private readonly input: BacktestInput) {}
 
   async run(): Promise<BacktestResult> {

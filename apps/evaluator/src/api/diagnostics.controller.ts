@@ -11,7 +11,7 @@ import { FileStatusService } from './file-status.service';
 /** Serves the evaluator's part of the health checks and of `tocsin explain` to the notifiers. */
 @Controller('api/tocsin/v1/rules')
 @PrometheusApi()
-export class HealthController {
+export class DiagnosticsController {
   constructor(
     private readonly health: EvaluatorHealthService,
     private readonly files: FileStatusService,
