@@ -9,7 +9,7 @@ import { useEffect } from 'react';
 import { request } from '../api/request.client';
 import { formatAlertAddress, formatAddress } from '../browser/address';
 import { useAddress } from '../browser/use-address';
-import { LabelList } from '../components/label-list';
+import { LabelList } from '../filter/label-list';
 import { LinkedText } from '../components/links';
 import { formatFilterAddress } from '../filter/filter-params';
 import { toIsoTime } from '../time/format-time';

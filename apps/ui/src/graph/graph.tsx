@@ -7,7 +7,7 @@ import { useEffect, useEffectEvent, useMemo, useRef, useState } from 'react';
 import uPlot from 'uplot';
 import { useSettings } from '../browser/local-storage.client';
 import { formatAxisTime, type Zone } from '../time/format-time';
-import { SeriesLabels } from '../components/label-list';
+import { SeriesLabels } from '../filter/label-list';
 import { commonLabels } from '../live/alert-properties';
 import { ClockTime } from '../time/times';
 import { type ChartData, toChartData, type Period, formatShortNumber, type TimeRange } from './chart-data';

@@ -9,7 +9,7 @@ import { useIsSmall } from '../../browser/use-width';
 import { CopyTextButton } from '../../components/copy-text-button';
 import { ErrorBoundary } from '../../components/error-boundary';
 import { ChevronIcon, CloseIcon, DotsIcon } from '../../components/icons';
-import { LabelList } from '../../components/label-list';
+import { LabelList } from '../../filter/label-list';
 import { isInternalUrl, LinkedText, toSafeUrl } from '../../components/links';
 import { usePageTitle } from '../../components/page-layout';
 import { RowTexts } from '../../components/row-text';

@@ -6,7 +6,7 @@ import { formatAddress, param, type Params, parseAddress, withParams } from '../
 import { readStored, writeStored } from '../../browser/local-storage.client';
 import { changeParams, replaceParams } from '../../browser/use-address';
 import { CloseIcon } from '../../components/icons';
-import { LabelList } from '../../components/label-list';
+import { LabelList } from '../../filter/label-list';
 import { type Facet, listSelectedValues, withValueToggled } from '../../filter/facets';
 import { withFilterParams } from '../../filter/filter-params';
 import { createEqualityTerm, type FilterTerm } from '../../filter/term';

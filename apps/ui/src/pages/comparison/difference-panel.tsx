@@ -1,5 +1,5 @@
 import type { ShadowDifference } from '@tocsin/api/shadow';
-import { LabelList } from '../../components/label-list';
+import { LabelList } from '../../filter/label-list';
 import { Fact } from '../../components/page-layout';
 import { Folded, Panel, PanelSection } from '../../components/screen';
 import { capitalize } from '../../components/texts';

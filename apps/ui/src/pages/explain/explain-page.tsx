@@ -5,7 +5,7 @@ import { hasEntries } from '@tocsin/common/records';
 import { readAlertName, type Labels } from '@tocsin/labels/label-set';
 import { useMemo } from 'react';
 import { Card, Cell, Item, LimitedList, Row } from '../../components/card';
-import { LabelList } from '../../components/label-list';
+import { LabelList } from '../../filter/label-list';
 import { RowTexts, withName } from '../../components/row-text';
 import { Panel, Screen } from '../../components/screen';
 import { NotLoaded } from '../../components/states';

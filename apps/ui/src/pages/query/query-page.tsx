@@ -8,7 +8,7 @@ import { formatLabelSet } from '@tocsin/labels/label-set';
 import { type ReactNode, useMemo } from 'react';
 import { pushParams, useParam } from '../../browser/use-address';
 import { Card, Cell, LimitedList, Row } from '../../components/card';
-import { SeriesLabels } from '../../components/label-list';
+import { SeriesLabels } from '../../filter/label-list';
 import { NoEvaluator } from '../../components/no-evaluator';
 import { Screen } from '../../components/screen';
 import { EmptyState, NotLoaded, StaleDataWarning } from '../../components/states';

@@ -1,5 +1,5 @@
 import type { Labels } from '@tocsin/api/labels';
-import { createEqualityTerm, type FilterTerm } from '../filter/term';
+import { createEqualityTerm, type FilterTerm } from './term';
 import classes from './label-list.module.css';
 
 interface Props {
