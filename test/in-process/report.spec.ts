@@ -23,7 +23,7 @@ let keepFiringFor = 0;
 
 async function getRules() {
   const rules = [{ type: 'alerting', name: 'HighCpu', duration: 60, keepFiringFor }];
-  return { status: 200, body: JSON.stringify({ data: { groups: [{ file: 'rules.yml', rules }] } }) };
+  return { status: 200, body: JSON.stringify({ status: 'success', data: { groups: [{ file: 'rules.yml', rules }] } }) };
 }
 
 beforeAll(async () => {
