@@ -21,7 +21,8 @@ const started = new Started();
 let notifier: ClockedNotifier;
 let keepFiringFor = 0;
 
-async function getRules() {
+async function getRules(path: string) {
+  if (!path.includes('api/v1/rules')) return { status: 404, body: '' };
   const rules = [{ type: 'alerting', name: 'HighCpu', duration: 60, keepFiringFor }];
   return { status: 200, body: JSON.stringify({ status: 'success', data: { groups: [{ file: 'rules.yml', rules }] } }) };
 }
