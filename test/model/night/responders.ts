@@ -31,12 +31,15 @@ const METRICS = new AcknowledgementsMetrics(new MetricsRegistry(false));
  */
 export async function connectResponder(cluster: NightCluster, via: number | undefined): Promise<Responder> {
   const { world, notifiers, shared, clock } = cluster;
+  // A paused process serves no request, and its alerts may be out of date.
+  const canServe = (one: ModelNotifier | null): boolean =>
+    one?.isReady === true && one.process.pausedUntilMs < world.nowMs;
   for (;;) {
     const chosen = via === undefined ? null : notifiers[via];
-    if (world.isUnavailable && chosen?.isReady && chosen.process.isInOutageMode) {
+    if (world.isUnavailable && chosen?.process.isInOutageMode && canServe(chosen)) {
       return new Responder(cluster, chosen, chosen.ports, true);
     }
-    const ready = notifiers.find((one) => one?.isReady);
+    const ready = notifiers.find(canServe);
     if (ready && !world.isUnavailable && !notifiers.some((one) => one?.process.isInOutageMode)) {
       clock.caller = cluster.outside;
       const { rows, acknowledgements, log: records, flushQueue } = shared;
