@@ -178,12 +178,12 @@ export class NightCluster {
     this.config = buildConfig(this.night, this.inFile);
     const reload = async (notifier: ModelNotifier): Promise<void> => {
       while (notifier.process.isAlive && !(await notifier.reload(this.config))) await this.sleep(SECOND_MS);
-      if (this.hasDifferentIds()) await this.agreeOnIds();
+      await this.agreeOnIds();
     };
     for (const notifier of this.notifiers) if (notifier !== null) void reload(notifier);
   }
 
-  /** Notifiers that reload at the same moment, with different pasts, can give a route different IDs. */
+  /** Notifiers that start or reload at the same moment, with different pasts, can give a route different IDs. */
   private hasDifferentIds(): boolean {
     const configs = this.notifiers.flatMap((notifier) => notifier?.active.config ?? []);
     const current = configs.filter(({ hash }) => hash === this.config.hash);
@@ -192,8 +192,10 @@ export class NightCluster {
 
   /** Real notifiers compare their IDs every 15 seconds. */
   private async agreeOnIds(): Promise<void> {
-    await this.sleep(15 * SECOND_MS);
-    for (const notifier of this.notifiers) void notifier?.useStoredIds();
+    while (this.hasDifferentIds()) {
+      await this.sleep(15 * SECOND_MS);
+      for (const notifier of this.notifiers) void notifier?.useStoredIds();
+    }
   }
 
   private start(index: number): void {
@@ -235,7 +237,7 @@ export class NightCluster {
       retention: { intervalMs: 30 * MINUTE_MS, keptMs: 20 * MINUTE_MS },
     });
     this.notifiers[index] = notifier;
-    void notifier.start();
+    void notifier.start().then(() => this.agreeOnIds());
   }
 
   private crashAll(): void {
