@@ -76,9 +76,9 @@ async function startEscalation(how: 'reload' | 'restart', first: RouteName = 'or
       await notifier.fire(['a', 'b'], DB, DAY_MS);
       await notifier.pass(2 * MINUTE_MS);
     },
-    acknowledge: async (method: 'POST' | 'DELETE' = 'POST') => {
+    acknowledge: async (method: 'POST' | 'DELETE' = 'POST', until?: Date) => {
       for (const { id } of await listGroups()) {
-        const body = method === 'POST' ? { by: 'alice' } : undefined;
+        const body = method === 'POST' ? { by: 'alice', until } : undefined;
         await notifier.request(method, `/api/tocsin/v1/groups/${id}/acknowledgement`, body);
       }
       await notifier.pass(MINUTE_MS);
@@ -183,6 +183,23 @@ describe('a route that comes back', () => {
     await edit('another receiver');
     await edit('original');
     expect(messages.slice(-2)).toEqual(['4m alice firing', '6m alice firing']);
+  });
+
+  it.each([
+    ['has expired', 2, '8m alice firing'],
+    ['expires afterward', 10, '14m alice firing'],
+  ])('does not bring back an unlimited acknowledgement if a shorter one %s', async (_, minutes, page) => {
+    const { notifier, messages, fire, acknowledge, edit } = await startEscalation('reload');
+    await fire();
+    await acknowledge();
+    await edit('another matcher');
+    await acknowledge('POST', new Date(notifier.clock.nowMs() + minutes * MINUTE_MS));
+    await notifier.pass(2 * MINUTE_MS);
+    await edit('another receiver');
+    messages.length = 0;
+    await edit('original');
+    await notifier.pass(7 * MINUTE_MS);
+    expect(messages).toEqual([page]);
   });
 
   it('starts its steps from the beginning', async () => {

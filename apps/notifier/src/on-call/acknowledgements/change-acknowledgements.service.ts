@@ -9,7 +9,7 @@ import {
   AcknowledgementStore,
   carryOverAcknowledgements,
   type GroupAcknowledgements,
-  listReopenedAlerts,
+  listEndingSooner,
 } from './acknowledgement';
 import type { AcknowledgeableGroup, AcknowledgementChange } from './acknowledgement-change';
 
@@ -62,14 +62,15 @@ export class ChangeAcknowledgementsService {
   }
 
   /**
-   * Repeats an unacknowledgement or a reassignment in the groups that a route edit has moved its alerts out of. Their
-   * entries would otherwise apply again if the edit were undone. Call it first, so that a crash can't leave one behind.
+   * Repeats a change that ends or shortens an acknowledgement in the groups that a route edit has moved its alerts out
+   * of. Their entries would otherwise apply again if the edit were undone. Call it first, so that a crash can't leave
+   * one behind.
    */
   private async updateFormerGroups(changed: GroupAcknowledgements): Promise<void> {
-    const reopened = listReopenedAlerts(changed);
-    if (reopened.size === 0) return;
-    for (const { groupId, acknowledgements } of [...this.store.values()]) {
-      const listed = acknowledgements.flatMap((one) => Object.keys(one.alerts)).filter((one) => reopened.has(one));
+    if (changed.acknowledgements.every(({ untilMs }) => untilMs === null)) return;
+    for (const other of [...this.store.values()]) {
+      const { groupId } = other;
+      const listed = listEndingSooner(changed, other);
       if (listed.length === 0 || groupId === changed.groupId) continue;
       const alerts = new Set(listed);
       for (const { fingerprint } of this.groups.group(groupId)?.members ?? []) alerts.delete(fingerprint);
