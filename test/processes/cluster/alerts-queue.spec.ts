@@ -115,9 +115,8 @@ describe.concurrent('alerts from evaluators', () => {
       const counts = await Promise.all(notifierUrls.map((url) => countReceived(url, version)));
       return counts.reduce((sum, count) => sum + count);
     };
-    const untilBacklogsAreEmpty = async (): Promise<void> => {
+    const untilAllArePosted = async (): Promise<void> => {
       for (const evaluatorUrl of evaluatorUrls) {
-        await untilMetric(evaluatorUrl, 'tocsin_alerts_queue_depth', 0);
         for (const url of notifierUrls)
           await untilMetric(
             evaluatorUrl,
@@ -125,6 +124,10 @@ describe.concurrent('alerts from evaluators', () => {
             0,
           );
       }
+    };
+    const untilBacklogsAreEmpty = async (): Promise<void> => {
+      for (const url of evaluatorUrls) await untilMetric(url, 'tocsin_alerts_queue_depth', 0);
+      await untilAllArePosted();
     };
 
     // Alerts fire before any notifier runs. Groups move to another evaluator while the second notifier is still down.
@@ -153,8 +156,12 @@ describe.concurrent('alerts from evaluators', () => {
     await untilNotified('firing', 'during');
     problems.clear();
     await untilNotified('resolved', 'during');
-    for (const url of notifierUrls) await waitFor('no firing alerts', async () => (await getAlerts(url)).length === 0);
-    expect(await countAll('v2')).toBeGreaterThan(0);
+    // A notifier can tell that a job is stale only once it has the resolution, which may still be waiting for a retry.
+    await untilAllArePosted();
+    for (const url of notifierUrls) {
+      await waitFor(`${url} to get alerts over HTTP`, async () => (await countReceived(url, 'v2')) >= 2 * GROUP_COUNT);
+      await untilMetric(url, 'alertmanager_dispatcher_aggregation_groups', 0);
+    }
 
     const notificationsBefore = sink.accepted.length;
     await startRedis();
