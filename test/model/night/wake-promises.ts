@@ -134,7 +134,8 @@ export function afterLostCall(facts: Facts, freeMs: number): number {
   const fault = facts.played.disturbed.findLast(
     ({ what, fromMs }) => /crashes|error/.test(what ?? '') && fromMs <= freeMs,
   );
-  return fault === undefined ? freeMs : Math.max(freeMs, afterCall(facts, fault.fromMs));
+  const nextMs = fault === undefined ? freeMs : afterCall(facts, fault.fromMs);
+  return nextMs > freeMs ? afterLostCall(facts, nextMs) : freeMs;
 }
 
 function afterCall(facts: Facts, callMs: number): number {
