@@ -25,7 +25,7 @@ export class DiagnosticsController {
     isInternal: true,
     response: 'EvaluatorHealth',
   })
-  read(): Promise<EvaluatorHealth> {
+  readHealth(): Promise<EvaluatorHealth> {
     return this.health.read();
   }
 
