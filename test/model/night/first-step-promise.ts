@@ -1,7 +1,7 @@
+import { afterCallLimit } from './call-limit';
 import type { Facts } from './facts';
-import { MINUTE_MS, SECOND_MS, type Sent } from './night';
+import { MINUTE_MS, PEOPLE, SECOND_MS, type Sent } from './night';
 import { clockTime } from './story';
-import { afterLostCall } from './wake-promises';
 
 /** How late a notifier may do anything, ms. */
 const SLACK_MS = 15 * SECOND_MS;
@@ -9,6 +9,7 @@ const SLACK_MS = 15 * SECOND_MS;
 /** Rule 3: checks that each new alert pages the first step whose person is reachable, or an earlier one. */
 export function checkFirstStep(facts: Facts, pages: readonly Sent[]): string[] {
   const { events, night } = facts.played;
+  const phones = PEOPLE.flatMap((person) => facts.listNeededPhones(person));
   return events.flatMap((event) => {
     // An alert that returns before anyone was told of its end isn't new.
     if (event.kind !== 'fires' || facts.episodeStart(event.alert, event.atMs) !== event.atMs) return [];
@@ -26,9 +27,9 @@ export function checkFirstStep(facts: Facts, pages: readonly Sent[]): string[] {
     };
     for (const [index, { afterMs, names }] of steps.entries()) {
       // Each earlier step may take a minute to turn out unreachable.
-      const waitMs = night.groupIntervalMs + afterMs + (index + 1) * MINUTE_MS + facts.callWaitMs + SLACK_MS;
+      const waitMs = night.groupIntervalMs + afterMs + (index + 1) * MINUTE_MS + SLACK_MS;
       const dueMs = facts.afterWork(fromMs, waitMs);
-      const toMs = facts.callWaitMs > 0 ? afterLostCall(facts, dueMs) : dueMs;
+      const toMs = afterCallLimit(facts, phones, dueMs);
       // A person counts as reachable if their last page was delivered, which may have been long ago.
       const isReachable = (name: string): boolean =>
         facts.isAlways({ fromMs: startMs, toMs }, (ms) => facts.isReachable(name, ms));

@@ -3,16 +3,17 @@ import { NO_BUILD } from '@tocsin/common/testing/no-build';
 import { createMatcher } from '@tocsin/labels/matchers/matcher';
 import { anIntegration, aNotifierConfig, aRoute } from '@tocsin/notifier/app/testing/a-config';
 import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
+import { toLinePartition } from '@tocsin/notifier/dispatch/delivery/phone-line.task';
 import { NotifierMetrics } from '@tocsin/notifier/dispatch/notifier.metrics';
 import { IntegrationRegistry } from '@tocsin/notifier/receivers/configured.integration';
 import { buildRouteTree } from '@tocsin/notifier/routing/route';
 import { DEFAULT_LIMITS } from '@tocsin/notifier/storage/notifications/delivery';
-import { LEASE_MS, POISON_INTERVAL_MS } from '@tocsin/state/due-queue/due-queue';
+import { type DueQueue, LEASE_MS, POISON_INTERVAL_MS } from '@tocsin/state/due-queue/due-queue';
 import { randomFrom } from '../../support/random';
 import { GRACE_MS } from '../connection';
 import { ModelNotifier } from '../model-notifier';
 import type { Installation } from '../model-reloads';
-import { CallersClock } from '../ports';
+import { CallersClock, type PortCall } from '../ports';
 import { SharedState } from '../shared-state';
 import { SimulatedProcess, World } from '../world';
 import { Contacts } from './contacts';
@@ -28,6 +29,7 @@ import {
   PEOPLE,
   ROUTES,
   SECOND_MS,
+  type Sent,
   type Span,
   START_MS,
 } from './night';
@@ -39,6 +41,9 @@ export interface Disturbance extends Span {
   /** Null if an event says it. */
   readonly what: string | null;
 }
+
+/** A call that a notifier has counted toward a phone's limit in the shared state, which it does before placing it. */
+export type CountedCall = Pick<Sent, 'contact' | 'notifier' | 'atMs'>;
 
 const NOTIFIERS = 2;
 const metrics = new NotifierMetrics(new MetricsRegistry(), NO_BUILD);
@@ -73,6 +78,7 @@ export class NightCluster {
     listRunningConfigs: () => this.notifiers.flatMap((notifier) => notifier?.active.config ?? []),
   };
   readonly disturbed: Disturbance[] = [];
+  readonly countedCalls: CountedCall[] = [];
   /** Until when no notifier starts, epoch ms. */
   private blackoutMs = -Infinity;
   inFile: NightFile;
@@ -220,7 +226,9 @@ export class NightCluster {
       notifierCount: NOTIFIERS,
       timeline: this.timeline,
       clock,
-      onCall: () => undefined,
+      onCall: (call, hasReturned) => {
+        if (!hasReturned) this.recordCountedCall(call);
+      },
       actions: this.links,
       flushLoads: new WeakSet(),
       onOutageModeChange: (isInOutageMode) => {
@@ -238,6 +246,13 @@ export class NightCluster {
     });
     this.notifiers[index] = notifier;
     void notifier.start().then(() => this.agreeOnIds());
+  }
+
+  private recordCountedCall({ process, who, method, args }: PortCall): void {
+    if (who !== 'deliveries' || method !== 'complete') return;
+    const [[completion]] = args as Parameters<DueQueue['complete']>;
+    const contact = this.night.contacts.find((key) => toLinePartition(key) === completion?.claim.partition);
+    if (contact) this.countedCalls.push({ contact, notifier: process.name, atMs: this.world.nowMs - START_MS });
   }
 
   private crashAll(): void {

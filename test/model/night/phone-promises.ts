@@ -45,8 +45,9 @@ export function checkCallNeeded(facts: Facts, pages: readonly Sent[]): string[] 
 export function checkLinks(facts: Facts): string[] {
   const { events } = facts.played;
   return events.flatMap((event) => {
-    if (event.kind !== 'acknowledges' || event.page === undefined) return [];
-    const { page, alerts, atMs } = event;
+    if (!('page' in event) || event.page === undefined) return [];
+    const { page, atMs } = event;
+    const alerts = event.kind === 'acknowledges' ? event.alerts : [];
     const span = { fromMs: page.decidedMs - SECOND_MS, toMs: atMs };
     const isCalm =
       page.was === 'works' &&

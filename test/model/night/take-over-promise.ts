@@ -1,3 +1,4 @@
+import { afterCallLimit } from './call-limit';
 import type { Facts } from './facts';
 import { MINUTE_MS, SECOND_MS, type Sent } from './night';
 import { clockTime } from './story';
@@ -13,7 +14,7 @@ const SETTLING_MS = 7 * MINUTE_MS;
 export function checkTakeOver(facts: Facts, pages: readonly Sent[]): string[] {
   const { events, night } = facts.played;
   return facts.overrides.flatMap(({ person, fromMs }) => {
-    const after = { fromMs, toMs: fromMs + IMMEDIATELY_MS + facts.callWaitMs };
+    const after = { fromMs, toMs: afterCallLimit(facts, facts.listNeededPhones(person), fromMs + IMMEDIATELY_MS) };
     const around = { fromMs: fromMs - night.groupIntervalMs - MINUTE_MS, toMs: after.toMs };
     const isUnsettled =
       facts.isDisturbed(around.fromMs, around.toMs) ||

@@ -1,6 +1,6 @@
-import { isPhone } from './delays-and-reassignments';
+import { afterCallLimit } from './call-limit';
 import type { Facts } from './facts';
-import { CALL_INTERVAL_MS, MINUTE_MS, type NightEvent, SECOND_MS, type Sent, type Span, START_MS } from './night';
+import { MINUTE_MS, type NightEvent, SECOND_MS, type Sent, type Span, START_MS } from './night';
 import { clockTime } from './story';
 
 /** How late a notifier may do anything, ms. */
@@ -26,7 +26,7 @@ export function checkDelayKept(facts: Facts, pages: readonly Sent[]): string[] {
     const hasSameStep = (ms: number): boolean => step >= 0 && findFirstStep(facts, person, ms) === step;
     return own.flatMap(([contact, afterMs]) => {
       const dueMs = facts.afterWork(fromMs, (isAccepted ? afterMs : UNACCEPTED_MS) + SLACK_MS);
-      const span = { fromMs, toMs: afterCallLimit(facts, pages, [contact], dueMs) };
+      const span = { fromMs, toMs: afterCallLimit(facts, [contact], dueMs) };
       if (!isCalm(facts, span, ['acknowledges', 'reassigns']) || wasEverBroken(facts, contact, span.toMs)) return [];
       const needed = page.firing.filter((alert) =>
         facts.isAlways(span, (ms) => facts.isOpen(alert, ms, true) && hasSameStep(ms)),
@@ -63,7 +63,7 @@ export function checkAssignee(facts: Facts, pages: readonly Sent[]): string[] {
     if (event.kind !== 'reassigns') return [];
     const { to, atMs } = event;
     const dueMs = facts.afterWork(atMs, MINUTE_MS + SLACK_MS);
-    const span = { fromMs: atMs + 1, toMs: afterCallLimit(facts, pages, facts.contactsOf(to), dueMs) };
+    const span = { fromMs: atMs + 1, toMs: afterCallLimit(facts, facts.listNeededPhones(to), dueMs) };
     const isNeeded = event.alerts.some((alert) =>
       facts.isAlways(span, (ms) => facts.isOpen(alert, ms, true) && facts.isReachable(to, ms)),
     );
@@ -117,29 +117,6 @@ export function getPagedMs(facts: Facts, pages: readonly Sent[], page: Sent): nu
     return typeof calledAtMs === 'number' ? [calledAtMs - START_MS] : [];
   });
   return Math.min(decidedMs, ...recordedMs);
-}
-
-/** Rule 5: returns the deadline for a page that is due at `dueMs`. It is later if a phone in `contacts` has just rung. */
-function afterCallLimit(facts: Facts, pages: readonly Sent[], contacts: readonly string[], dueMs: number): number {
-  const last = pages.findLast(({ contact, atMs }) => isPhone(contact) && contacts.includes(contact) && atMs <= dueMs);
-  const freeMs = last === undefined ? dueMs : Math.max(dueMs, afterCall(facts, last.atMs));
-  return contacts.some(isPhone) ? afterLostCall(facts, freeMs) : freeMs;
-}
-
-/**
- * Rule 5: returns the deadline for a call that the limit allows at `freeMs`. A call is counted before it is placed, so
- * a crash or an error from Redis in between uses up its turn.
- */
-export function afterLostCall(facts: Facts, freeMs: number): number {
-  const fault = facts.played.disturbed.findLast(
-    ({ what, fromMs }) => /crashes|error/.test(what ?? '') && fromMs <= freeMs,
-  );
-  const nextMs = fault === undefined ? freeMs : afterCall(facts, fault.fromMs);
-  return nextMs > freeMs ? afterLostCall(facts, nextMs) : freeMs;
-}
-
-function afterCall(facts: Facts, callMs: number): number {
-  return facts.afterWork(callMs + CALL_INTERVAL_MS, SLACK_MS);
 }
 
 function getDelayMs({ played }: Facts, contact: string): number {
