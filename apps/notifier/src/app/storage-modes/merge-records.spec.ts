@@ -143,6 +143,18 @@ describe('mergeRecords', () => {
         sent(10, ['a'], [], ['a', 'b'], 8),
       ],
       [
+        'remembers a timeout that only the earlier one reported, so that the group does not end as resolved',
+        { ...sent(5, ['a'], []), withoutData: { b: 'B', c: 'C' } },
+        sent(9, ['a', 'c'], [], undefined, 8),
+        { ...sent(10, ['a', 'c'], [], undefined, 8), withoutData: { b: 'B' } },
+      ],
+      [
+        'remembers that the receiver may still show an acknowledgement that only the earlier one reported',
+        { ...sent(5, ['a', 'b'], []), acknowledged: { a: 3, b: 3 } },
+        sent(9, ['a'], ['b'], undefined, 8),
+        { ...sent(10, ['a'], ['b'], undefined, 8), acknowledged: { a: 1 } },
+      ],
+      [
         'keeps alerts open if it is unknown whether they were sent as resolved last',
         sent(5, ['a'], ['b']),
         sent(6, ['b'], ['a']),

@@ -2,6 +2,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { unique } from '@tocsin/common/collections';
 import { type DeliveredNotification, openFingerprints } from './notification-record';
 
+/** No acknowledgement has this time, so the next flush reports an alert with it, whether it is acknowledged or not. */
+const UNKNOWN_TIME_MS = 1;
+
 /**
  * Returns whether `notification` was decided after `other`. Delivery times only break ties, because a suspended
  * notifier can deliver an older notification later.
@@ -36,7 +39,14 @@ export function combineNotifications(
   const resolved = [...later.resolved, ...earlier.resolved.filter(isNew)];
   const openBefore = openFingerprints(earlier);
   const open = unique([...openFingerprints(later), ...(isOrderKnown ? openBefore.filter(isNew) : openBefore)]);
+  const timeouts = Object.entries(earlier.withoutData ?? {}).filter(
+    ([one]) => isNew(one) && later.withoutData?.[one] === undefined,
+  );
+  const maybeAcknowledged = open
+    .filter((one) => earlier.acknowledged?.[one] !== undefined && later.acknowledged?.[one] === undefined)
+    .map((one) => [one, UNKNOWN_TIME_MS] as const);
   const addsNothing =
+    timeouts.length + maybeAcknowledged.length === 0 &&
     firing.length === later.firing.length &&
     resolved.length === later.resolved.length &&
     open.length === openFingerprints(later).length;
@@ -45,7 +55,17 @@ export function combineNotifications(
   if (addsNothing && !isTie) return later;
   const hasOpen = later.open !== undefined || earlier.open !== undefined || open.length > firing.length;
   // The result is newer than both inputs, so that it replaces them in every notifier's in-memory copy.
-  return { ...later, atMs: later.atMs + 1, firing, resolved, ...(hasOpen && { open }) };
+  return {
+    ...later,
+    atMs: later.atMs + 1,
+    firing,
+    resolved,
+    ...(hasOpen && { open }),
+    ...(timeouts.length > 0 && { withoutData: { ...later.withoutData, ...Object.fromEntries(timeouts) } }),
+    ...(maybeAcknowledged.length > 0 && {
+      acknowledged: { ...later.acknowledged, ...Object.fromEntries(maybeAcknowledged) },
+    }),
+  };
 }
 
 /** Returns the fingerprints of the alerts that the receiver may consider resolved. */
