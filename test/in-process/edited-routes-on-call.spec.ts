@@ -158,7 +158,10 @@ describe.each(['reload', 'restart'] as const)('an edited route that keeps its re
 });
 
 describe('a route that comes back', () => {
-  it('does not bring back the acknowledgement of an alert that has timed out and returns with its old start', async () => {
+  it.each([
+    ['another matcher', '4m alice resolved'],
+    ['another receiver', '1m alice acknowledged'],
+  ] as const)('does not bring back the acknowledgement of an alert that has timed out with %s', async (route, last) => {
     const { notifier, messages, acknowledge, edit } = await startEscalation('reload');
     const labels = { alertname: 'a', ...DB };
     const send = () =>
@@ -166,12 +169,12 @@ describe('a route that comes back', () => {
     await send();
     await notifier.pass(MINUTE_MS);
     await acknowledge();
-    await edit('another matcher');
+    await edit(route);
     await notifier.pass(50 * MINUTE_MS);
     await edit('original');
     await send();
     await notifier.pass(MINUTE_MS);
-    expect(messages.slice(-2)).toEqual(['4m alice resolved', '54m alice firing']);
+    expect(messages.slice(-2)).toEqual([last, '54m alice firing']);
   });
 
   it('does not bring back an acknowledgement that was removed before its alerts went to another receiver', async () => {

@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { findMax } from '@tocsin/common/collections';
 import { type Arm, type Completion, LEASE_MS } from '@tocsin/state/due-queue/due-queue';
 import type { LeasedClaim } from '@tocsin/state/due-queue/due-runner.task';
 import { AlertStore, type AlertWrite } from '../../storage/alerts/alert-store';
@@ -68,11 +69,9 @@ export class FlushStateService {
     const { active, alertStore, records, report, onCall } = this;
     // End the acknowledgements of resolved alerts first, so that none is still in effect after the resolved
     // notification is sent. See rule 7 in `docs/reference/oncall-yml.md`.
-    for (const { group, context, decision } of flushes) {
-      if (!context.onCall.hasAcknowledgements) continue;
-      const { resolved, suppressedResolved } = decision.members;
-      await onCall.endAcknowledgements(group.id, [...resolved, ...suppressedResolved], context.nowMs);
-    }
+    const ended = flushes.flatMap(({ decision: { members } }) => members.resolved.concat(members.suppressedResolved));
+    const endedMs = findMax(flushes, ({ context }) => context.nowMs);
+    await onCall.endAcknowledgements(ended, endedMs);
     const results = await records.write(flushes.map((flush) => toRecordWrite(flush, active.groups)));
     const completions: Completion[] = [];
     const settled: AlertWrite[] = [];

@@ -9,7 +9,7 @@ import {
   AcknowledgementStore,
   carryOverAcknowledgements,
   type GroupAcknowledgements,
-  listEndingSooner,
+  listAlertsReopeningEarlier,
 } from './acknowledgement';
 import type { AcknowledgeableGroup, AcknowledgementChange } from './acknowledgement-change';
 
@@ -63,14 +63,14 @@ export class ChangeAcknowledgementsService {
 
   /**
    * Repeats a change that ends or shortens an acknowledgement in the groups that a route edit has moved its alerts out
-   * of. Their entries would otherwise apply again if the edit were undone. Call it first, so that a crash can't leave
-   * one behind.
+   * of. Their entries would otherwise apply again if the edit were undone. Call this before storing `changed`, so that a
+   * crash can't leave a former group with an outdated acknowledgement.
    */
   private async updateFormerGroups(changed: GroupAcknowledgements): Promise<void> {
     if (changed.acknowledgements.every(({ untilMs }) => untilMs === null)) return;
     for (const other of [...this.store.values()]) {
       const { groupId } = other;
-      const listed = listEndingSooner(changed, other);
+      const listed = listAlertsReopeningEarlier(changed, other);
       if (listed.length === 0 || groupId === changed.groupId) continue;
       const alerts = new Set(listed);
       for (const { fingerprint } of this.groups.group(groupId)?.members ?? []) alerts.delete(fingerprint);
