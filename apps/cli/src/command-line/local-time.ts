@@ -2,7 +2,7 @@ import { formatTime } from '@tocsin/go/time/format-time';
 import { instantFromMs } from '@tocsin/go/time/instant';
 import { localZone } from '@tocsin/go/time/zone';
 
-/** Unlike `LOCAL`, it takes its offsets from `Date`, and so loads no time zone data. */
+/** The user's time zone (`TZ`). Its offsets come from `Date`, so no time zone data is loaded. */
 const PROCESS_ZONE = localZone(undefined);
 
 /** Returns the weekday, date, and time in the user's time zone, such as `Tue 2027-01-05 03:00:30`. */

@@ -32,7 +32,7 @@ export const labelSet = stringMap.transform((labels, context): Labels => {
 /** An object of strings, such as annotations. */
 export const textRecord = z.record(z.string(), z.string());
 
-/** Labels that, unlike `labelSet`, may be empty and have any names. */
+/** Labels that, unlike `labelSet`, may be empty. Names aren't validated, and `__proto__` is dropped. */
 export const anyLabels = textRecord.transform((record): Labels => createLabels(Object.entries(record)));
 
 /** The status of an alert or a notification. */
