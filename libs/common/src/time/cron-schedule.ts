@@ -1,5 +1,6 @@
 import { loadZone } from '@tocsin/go/time/zone';
 import { Cron, CronPattern } from 'croner';
+import { memoize } from '../collections';
 
 /** Bounds the work that a client can cause. A schedule that lists every minute and every hour is still shorter. */
 const MAX_CRON_LENGTH = 500;
@@ -63,9 +64,9 @@ export function checkTimeZone(name: string): string | null {
 }
 
 /** croner caches a formatter for each spelling of a name forever, and names are case-insensitive. */
-function toCanonicalZone(name: string): string {
+const toCanonicalZone = memoize(100, (name: string): string => {
   return new Intl.DateTimeFormat('en-US', { timeZone: name }).resolvedOptions().timeZone;
-}
+});
 
 /** Returns a warning if a schedule sets both the day of month and the weekday, and otherwise null. */
 export function findCronWarning(text: string): string | null {
