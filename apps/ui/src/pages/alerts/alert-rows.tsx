@@ -87,7 +87,7 @@ export const ListRow = memo(function ListRow({ row, texts, width, isOpen, onPres
         {!isNarrow && <span className={classes.states}>{states}</span>}
         {!alert && (
           <span className={classes.count} data-severity={severity}>
-            {section.alerts.length}
+            {section.alerts.length.toLocaleString('en')}
             <span className={classes.spoken}> alerts</span>
           </span>
         )}

@@ -36,7 +36,7 @@ export function CriticalCount({ found: { critical } }: Pick<Props, 'found'>) {
       data-severity="critical"
       href={formatAddress(['alerts'], withFilterParams([], terms))}
     >
-      {critical.length} critical
+      {critical.length.toLocaleString('en')} critical
     </a>
   );
 }
@@ -51,13 +51,13 @@ export function Counts({ params, view, found }: Props) {
     <>
       {/* Turn off announcements, or screen readers would read the counts nonstop during an alert storm. */}
       <span role="status" aria-live="off">
-        <strong>{active}</strong>
-        {active === total ? '' : ` of ${total}`} active
+        <strong>{active.toLocaleString('en')}</strong>
+        {active === total ? '' : ` of ${total.toLocaleString('en')}`} active
         {inactive.map(([state, count]) => (
           <span key={state}>
             {' · '}
             <a data-state={state} href={linkTo(state)}>
-              {count} {state}
+              {count.toLocaleString('en')} {state}
             </a>
           </span>
         ))}
