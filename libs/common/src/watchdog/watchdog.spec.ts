@@ -33,7 +33,8 @@ const start = useProgram(`
       thread.postMessage = (message) => (post(message), setImmediate(scenarios.loop));
     },
     large: () => {
-      globalThis.state = new Array(18e6).fill(0.5);
+      // With a fraction, V8 would copy the array, and the garbage would count as heap.
+      globalThis.state = new Array(18e6).fill(1);
       watchdog.endStartup();
       scenarios.loop();
     },
