@@ -4,7 +4,8 @@
 import { availableParallelism } from 'node:os';
 import { run } from './lib/process.mjs';
 
-const LINT = ['lint', 'spelling', 'imports', 'packages'];
+const WORKSPACE_CHECKS = ['spelling', 'imports', 'packages'];
+const LINT = ['lint', ...WORKSPACE_CHECKS];
 const NATIVE_TSC = 'node_modules/typescript-native/bin/tsc';
 
 const args = process.argv.slice(2);
@@ -19,9 +20,19 @@ process.exit(hasPassed ? 0 : 1);
 /** Returns the exit codes of the checks. */
 async function runChecks() {
   if (isLint) return [await runTargets(LINT)];
-  const codes = await Promise.all([runTargets([...LINT, 'format']), checkTypes('.'), checkTypes('apps/ui')]);
+  const linting = isStatic
+    ? [lintAll(), runTargets([...WORKSPACE_CHECKS, 'format'])]
+    : [runTargets([...LINT, 'format'])];
+  const codes = await Promise.all([...linting, checkTypes('.'), checkTypes('apps/ui')]);
   // The tests of the project `e2e` need servers.
   return isStatic ? codes : [...codes, await runTargets(['test'], '--exclude=e2e')];
+}
+
+/** Lints all projects in one process. A fresh clone has no cache, so Nx would start ESLint once for each project. */
+async function lintAll() {
+  const args = ['.', '--cache', '--cache-location', 'node_modules/.cache/eslint/all/'];
+  const { code } = await run('node_modules/.bin/eslint', args, { show: true });
+  return code;
 }
 
 /**
