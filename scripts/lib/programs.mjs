@@ -30,6 +30,7 @@ const usesPeer = (helper, command) => new RegExp(`support/${helper}'|^test/proce
  * @property {string} [version] The major and minor version whose behavior the tests expect. Other versions count as
  *   missing. By default, any version will do.
  * @property {() => boolean} [isPresent] By default, a program is present if all its commands are.
+ * @property {() => boolean} [isWorthDownloading] True if the packages are much faster than a program that is present.
  * @property {RegExp} usedBy Detects the test files that need the program. It is matched against `PATH\nCONTENT`.
  * @property {boolean} [isForLongTests] True if no quick test uses it.
  */
@@ -83,6 +84,7 @@ export const PROGRAMS = [
     packages: ['chromium-headless-shell', 'chromium-common', 'fonts-dejavu-core'],
     commands: ['chromium-headless-shell'],
     isPresent: () => CHROMIUM.some(hasCommand),
+    isWorthDownloading: () => isDebian() && !hasCommand('chromium-headless-shell'),
     usedBy: /^test\/processes\/(browser\/|[^]*\/browser\/browser')/,
   },
   {
@@ -126,7 +128,7 @@ export const PROGRAMS = [
  */
 export async function providePrograms(testRun) {
   useValkeyAsRedis();
-  const wanted = selectPrograms(testRun).filter(isMissing);
+  const wanted = selectPrograms(testRun).filter((program) => isMissing(program) || program.isWorthDownloading?.());
   const downloadable = wanted.filter((program) => !hasDownloadedOtherVersion(program));
   if (downloadable.length > 0 && hasCommand('apt-get')) await downloadDebianPackages(downloadable);
   if (isMissing(REDIS) && hasCommand('micromamba')) await downloadRedisFromCondaForge();
@@ -175,6 +177,10 @@ function acceptsAnyVersion() {
 /** Returns whether downloading this missing program again would be futile, because apt has another version of it. */
 function hasDownloadedOtherVersion({ commands, version }) {
   return version !== undefined && commands.every((command) => existsSync(`${BIN}/${command}`));
+}
+
+function isDebian() {
+  return existsSync('/etc/os-release') && /^ID=debian$/m.test(readFileSync('/etc/os-release', 'utf8'));
 }
 
 function hasCommand(name) {
