@@ -60,6 +60,8 @@ jobs:
       - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
         with: { init-shell: none, micromamba-binary-path: /usr/local/bin/micromamba }
       - run: npm test -- system/packages system/helm-chart system/helm-upgrades
+      # These install or build other programs: clients in other languages, a conformance suite, and the last release.
+      - run: npm test -- system/push-clients chat-clients python-client alertmanager-mixin mcp-conformance cluster/upgrade
 
   compose:
     runs-on: ubuntu-latest
