@@ -13,39 +13,35 @@ const isLint = args.includes('--lint');
 const isStatic = args.includes('--static');
 const nxArgs = args.filter((arg) => arg !== '--lint' && arg !== '--static');
 
-const hasPassed = (await runChecks()).every((code) => code === 0);
+const hasPassed = (await runChecks()).every(({ code }) => code === 0);
 console.log(hasPassed ? 'verify passed' : 'verify failed: see above');
 process.exit(hasPassed ? 0 : 1);
 
-/** Returns the exit codes of the checks. */
+/** Returns the results of the checks. */
 async function runChecks() {
   if (isLint) return [await runTargets(LINT)];
   const linting = isStatic
     ? [lintAll(), runTargets([...WORKSPACE_CHECKS, 'format'])]
     : [runTargets([...LINT, 'format'])];
-  const codes = await Promise.all([...linting, checkTypes('.'), checkTypes('apps/ui')]);
+  const results = await Promise.all([...linting, checkTypes('.'), checkTypes('apps/ui')]);
   // The tests of the project `e2e` need servers.
-  return isStatic ? codes : [...codes, await runTargets(['test'], '--exclude=e2e')];
+  return isStatic ? results : [...results, await runTargets(['test'], '--exclude=e2e')];
 }
 
 /** Lints all projects in one process. A fresh clone has no cache, so Nx would start ESLint once for each project. */
-async function lintAll() {
-  const args = ['.', '--cache', '--cache-location', 'node_modules/.cache/eslint/all/'];
-  const { code } = await run('node_modules/.bin/eslint', args, { show: true });
-  return code;
+function lintAll() {
+  return run('node_modules/.bin/eslint', ['.'], { show: true });
 }
 
 /**
  * Checks all files that the tsconfig.json in a directory includes, with TypeScript's native compiler, which needs a
  * quarter of the CPU time. ESLint and the `typecheck` target of a single project still need the API of version 6.
  */
-async function checkTypes(directory) {
-  const { code } = await run(process.execPath, [NATIVE_TSC, '--noEmit', '--project', directory], { show: true });
-  return code;
+function checkTypes(directory) {
+  return run(process.execPath, [NATIVE_TSC, '--noEmit', '--project', directory], { show: true });
 }
 
-async function runTargets(targets, ...options) {
+function runTargets(targets, ...options) {
   const command = ['run-many', `--targets=${targets.join(',')}`, `--parallel=${availableParallelism()}`];
-  const { code } = await run('node_modules/.bin/nx', [...command, ...options, ...nxArgs], { show: true });
-  return code;
+  return run('node_modules/.bin/nx', [...command, ...options, ...nxArgs], { show: true });
 }
