@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { unique } from '@tocsin/common/collections';
 import { type DeliveredNotification, openFingerprints } from './notification-record';
 
-/** No acknowledgement has this time, so the next flush reports an alert with it, whether it is acknowledged or not. */
+/** No acknowledgement has this time, so it marks what the receiver shows for an alert as possibly outdated. */
 const UNKNOWN_TIME_MS = 1;
 
 /**
