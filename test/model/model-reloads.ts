@@ -40,7 +40,7 @@ export class ModelReloads {
     installation: Installation,
   ) {
     const { alertStore, records, acknowledgements, flushQueue, deliveryQueue } = connection.ports;
-    const carryOver = new CarryOverService(alertStore, records, acknowledgements, nullLog);
+    const carryOver = new CarryOverService(alertStore, records, acknowledgements, process, nullLog);
     const options = { restartTimersOnReload: false };
     const activation = new ConfigActivationService(options, active, alertStore, flushQueue, carryOver, timers);
     const retire = new RetireGroupsService(active, records, flushQueue, deliveryQueue, NO_TIMELINE, process, nullLog);

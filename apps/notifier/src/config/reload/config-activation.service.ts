@@ -50,7 +50,7 @@ export class ConfigActivationService {
     try {
       await runInSlices(addAlerts(alertStore.alerts, active.incoming));
       if (from.partition !== config.routes.partition) await copyTimers(flushQueue, from, config.routes, groups);
-      await carryOver.carryOver(active.groups, { config, groups });
+      await carryOver.carryOver(active.groups, { config, groups, integrations });
       const withOverrides = applyOverrides(config, active.config.liveOverrides);
       Object.assign(active, { config: withOverrides, integrations, groups, inhibition });
     } finally {

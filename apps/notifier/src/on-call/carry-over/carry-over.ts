@@ -1,9 +1,10 @@
 import { toIntegrationName } from '@tocsin/api/timeline';
-import { getOrAdd, unique } from '@tocsin/common/collections';
+import { findMax, getOrAdd, unique } from '@tocsin/common/collections';
 import { ascending } from '@tocsin/common/order';
+import { mapValues } from '@tocsin/common/records';
 import type { GroupIndex, GroupRef } from '../../dispatch/groups';
+import type { IntegrationRegistry } from '../../receivers/configured.integration';
 import type { AlertView } from '../../storage/alerts/alert-store';
-import type { Page } from '../../storage/notifications/escalation';
 import type { RecordChange } from '../../storage/notifications/notification-log';
 import {
   type DeliveredNotification,
@@ -13,6 +14,7 @@ import {
   type NotificationRecord,
   openFingerprints,
 } from '../../storage/notifications/notification-record';
+import { getPageOutcome } from '../escalations/page-outcomes';
 
 /** The alerts that a changed configuration moves into a group from other groups with the same receiver. */
 export interface Move {
@@ -68,15 +70,23 @@ interface Source {
  * Returns no writes if the new group already has more recent activity than its source groups, so it is safe for every
  * notifier to call this repeatedly. `recordsByGroup` must contain the target group and all source groups.
  */
-export function carryOverRecords(move: Move, recordsByGroup: ReadonlyMap<string, GroupRecords>): RecordChange[] {
+export function carryOverRecords(
+  move: Move,
+  recordsByGroup: ReadonlyMap<string, GroupRecords>,
+  registry: IntegrationRegistry,
+  nowMs: number,
+): RecordChange[] {
   const { id, route } = move.target;
   const selectOnCall = (groupId: string): GroupRecords => {
     const records = [...(recordsByGroup.get(groupId) ?? [])];
     return new Map(records.filter(([key]) => key === ESCALATION || toIntegrationName(key).receiver !== route.receiver));
   };
   const target = selectOnCall(id);
-  const sources = Array.from(move.alertsBySource, ([groupId, alerts]) => ({ records: selectOnCall(groupId), alerts }));
-  if (getLastSequence(target) > Math.max(...sources.map(({ records }) => getLastSequence(records)))) return [];
+  const sources = Array.from(move.alertsBySource, ([groupId, alerts]) => ({
+    records: markDeliveredPages(selectOnCall(groupId), registry, nowMs),
+    alerts,
+  }));
+  if (getLastSequence(target) > findMax(sources, ({ records }) => getLastSequence(records))) return [];
 
   const keys = new Set(sources.flatMap(({ records }) => [...records.keys()]));
   return [...keys].flatMap((key) => {
@@ -89,12 +99,26 @@ export function carryOverRecords(move: Move, recordsByGroup: ReadonlyMap<string,
   });
 }
 
+/**
+ * Returns a group's records with each delivered page marked as accepted. The group's next flush would do that, but an
+ * edit can come first, and a page without an outcome counts as undelivered.
+ */
+function markDeliveredPages(records: GroupRecords, registry: IntegrationRegistry, nowMs: number): GroupRecords {
+  const record = records.get(ESCALATION);
+  if (record?.escalation === undefined) return records;
+  const pages = mapValues(record.escalation.pages, (page, name) => {
+    const outcome =
+      page.outcome ?? getPageOutcome({ records, integrations: registry.listForReceiver(name), nowMs }, name, page.atMs);
+    return outcome?.kind === 'accepted' ? { ...page, outcome } : page;
+  });
+  return new Map(records).set(ESCALATION, { ...record, escalation: { ...record.escalation, pages } });
+}
+
 /** Returns the highest sequence number among a group's notifications and escalation changes, or 0 if there are none. */
 function getLastSequence(records: GroupRecords): number {
-  const sequences = Array.from(records.values(), ({ sequence, lastNotified, pending, escalation }) => {
+  return findMax([...records.values()], ({ sequence, lastNotified, pending, escalation }) => {
     return escalation === undefined ? ((pending ?? lastNotified)?.sequence ?? 0) : sequence;
   });
-  return Math.max(0, ...sequences);
 }
 
 /**
@@ -191,12 +215,12 @@ function continueEscalation(current: NotificationRecord, sources: readonly Sourc
   const running = all.filter(({ pausedSinceMs }) => pausedSinceMs === undefined);
   const [escalation] = (running.length > 0 ? running : all).toSorted(ascending('startMs'));
   if (escalation === undefined) return null;
-  const sequence = Math.max(current.sequence + 1, ...records.map((record) => record.sequence));
-  const pages = Object.entries(escalation.pages).map(([name, page]): [string, Page] => {
+  const sequence = findMax(records, (record) => record.sequence, current.sequence + 1);
+  const pages = mapValues(escalation.pages, (page, name) => {
     const unpaged = sources.flatMap((source) => listUnpagedAlerts(name, source));
-    return [name, unpaged.length === 0 || page.outcome?.kind !== 'accepted' ? page : { ...page, unpaged }];
+    return unpaged.length === 0 || page.outcome?.kind !== 'accepted' ? page : { ...page, unpaged };
   });
-  return { ...current, sequence, escalation: { ...escalation, pages: Object.fromEntries(pages) } };
+  return { ...current, sequence, escalation: { ...escalation, pages } };
 }
 
 /**
