@@ -55,8 +55,9 @@ export function checkLinks(facts: Facts): string[] {
       !facts.isDisturbed(span.fromMs, atMs) &&
       !facts.hasRedisOutage(span) &&
       !events.some((one) => one.kind === 'edit' && one.atMs >= span.fromMs && one.atMs <= atMs);
+    // An alert can end in the same millisecond as the key is pressed.
     const isStillOpen = (alert: string): boolean =>
-      facts.isAlways({ fromMs: page.atMs, toMs: atMs }, (ms) => facts.isOpen(alert, ms, true));
+      facts.isAlways({ fromMs: page.atMs, toMs: atMs + 1 }, (ms) => facts.isOpen(alert, ms, true));
     const missed = isCalm ? page.firing.filter((alert) => !alerts.includes(alert) && isStillOpen(alert)) : [];
     const unseen = alerts.filter((alert) => !page.firing.includes(alert));
     return [...missed, ...unseen].map((alert) => `${alert} at ${clockTime(atMs)}`);
