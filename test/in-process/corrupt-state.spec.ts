@@ -90,6 +90,7 @@ const BAD_ROWS: readonly (readonly [table: string, key: string, value: string])[
   ['alerts', '000000999993', `cccc 1 2 3 ${ALERT},"startsAtOffsetMin":null,"endsAtOffsetMin":0}`],
   ['alerts', '000000999994', `dddd 1 1e99 3 ${ALERT},"startsAtOffsetMin":0,"endsAtOffsetMin":0}`],
   ['alerts', '000000999995', `eeee 1 2 3 ${ALERT.replace('"x"', '7')},"startsAtOffsetMin":0,"endsAtOffsetMin":0}`],
+  ['alerts', '000000999996', `ab"\u0001 1 2 3 ${ALERT},"startsAtOffsetMin":0,"endsAtOffsetMin":0}`],
   ['alerts', 'not a number', 'ffff 1 2 3 {}'],
   ['silences', 'a', '1 {"v":1}'],
   ['silences', 'b', '\u0000\ufffd'],

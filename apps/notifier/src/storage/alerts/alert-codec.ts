@@ -66,6 +66,8 @@ export function decodeSettled(settled: string | null, version: number): readonly
 
 /** Parses a stored alert. Throws if it is corrupt. */
 export function decodeAlert(fingerprint: string, texts: AlertTexts): StoredAlert {
+  // Fingerprints are written into JSON without escaping.
+  if (/\W/.test(fingerprint)) throw new Error('it has no valid fingerprint');
   const body = parseStored(texts.body, bodyShape);
   const times = decodeMeta(texts.meta);
   if (times === null) throw new Error('it has no valid version or times');
