@@ -1,3 +1,4 @@
+import { findMax } from '@tocsin/common/collections';
 import { createLuaCommand, runLua } from '@tocsin/state/redis/lua-command.loader';
 import type { RedisConnection } from '@tocsin/state/redis/redis-connection.client';
 import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
@@ -45,7 +46,7 @@ export class RedisPushedGroupStore implements PushedGroupStore {
     return {
       kind: 'changed',
       groups: await this.readGroups(newer),
-      position: Math.max(position, ...newer.map(parseRevision)),
+      position: findMax(newer, parseRevision, position),
     };
   }
 

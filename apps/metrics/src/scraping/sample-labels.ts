@@ -1,3 +1,4 @@
+import { ascending } from '@tocsin/common/order';
 import { hasEntries } from '@tocsin/common/records';
 import { quote } from '@tocsin/go/text/quote';
 import {
@@ -50,7 +51,7 @@ function withTargetLabels(sample: Labels, target: Labels): Labels {
   if (conflicts.length === 0) return both;
   const merged = new Map(Object.entries(both));
   // Rename the shortest first, as Prometheus does, because a renamed label may collide with another one.
-  for (const name of conflicts.sort((a, b) => a.length - b.length)) {
+  for (const name of conflicts.sort(ascending('length'))) {
     let renamed = EXPORTED + name;
     while (merged.get(renamed)) renamed = EXPORTED + renamed;
     merged.set(renamed, sample[name]!);

@@ -8,7 +8,7 @@ import {
 } from 'node:http2';
 import type { Socket } from 'node:net';
 import { createServer as createTlsServer, type Server as TlsServer, type TLSSocket } from 'node:tls';
-import { addCount } from '@tocsin/common/collections';
+import { sumBy, addCount } from '@tocsin/common/collections';
 import type { Log } from '@tocsin/common/log/log';
 import { AnonymousConnections } from './anonymous-connections';
 import { formatHostPort } from './listen-address';
@@ -191,7 +191,7 @@ export class HttpListeners {
    * would underestimate that, because HTTP/2 compresses headers.
    */
   private chargeStream(request: Http2ServerRequest, socket: Socket): void {
-    const headerBytes = request.rawHeaders.reduce((sum, text) => sum + text.length + HEADER_BYTES, 0);
+    const headerBytes = sumBy(request.rawHeaders, (text) => text.length + HEADER_BYTES);
     const declaredBytes = Number(request.headers['content-length']);
     const unreadBytes = declaredBytes < STREAM_WINDOW_BYTES ? declaredBytes : STREAM_WINDOW_BYTES;
     this.anonymous.charge(socket, REQUEST_BYTES + headerBytes + (request.stream.endAfterHeaders ? 0 : unreadBytes));

@@ -1,3 +1,5 @@
+import { countIf } from '@tocsin/common/collections';
+
 /** Takes numbers one by one and returns a statistic of them. `result` is only called after at least one `add`. */
 export interface Accumulator {
   add(value: number): void;
@@ -163,7 +165,7 @@ export function quantile(phi: number, values: Float64Array): number {
   if (values.length === 0 || Number.isNaN(phi)) return NaN;
   if (phi < 0) return -Infinity;
   if (phi > 1) return Infinity;
-  const notNumbers = values.reduce((count, value) => count + (Number.isNaN(value) ? 1 : 0), 0);
+  const notNumbers = countIf(values, Number.isNaN);
   // Sorting puts NaNs last.
   values.sort();
   const valueAt = (rank: number): number => (rank < notNumbers ? NaN : values[rank - notNumbers]!);

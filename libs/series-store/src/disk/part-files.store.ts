@@ -1,6 +1,7 @@
 import { closeSync, fsyncSync, openSync, readdirSync, renameSync, rmSync, statfsSync, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { ascending } from '@tocsin/common/order';
 import { makeFilesPrivate } from '@tocsin/state/disk/private-files.store';
 import { AppendedFile } from './appended-file.store';
 
@@ -23,7 +24,7 @@ export class PartFiles {
         const [, number, kind] = FILE.exec(name) ?? [];
         return number === undefined ? [] : [{ number: Number(number), kind: kind as PartKind }];
       })
-      .sort((a, b) => a.number - b.number);
+      .sort(ascending('number'));
   }
 
   getPath(number: number, kind: PartKind): string {

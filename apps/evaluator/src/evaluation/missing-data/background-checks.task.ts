@@ -1,3 +1,4 @@
+import { clamp } from '@tocsin/common/order';
 import { type Clock, resultWithin } from '@tocsin/common/time/clock';
 import { ConcurrencyLimit } from '@tocsin/common/time/concurrency-limit';
 import type { Datasource } from '../../datasource/datasource';
@@ -81,6 +82,6 @@ export class BackgroundChecks<Result extends object | boolean> {
  */
 export function limitCheckQueries(datasource: Datasource): Datasource['query'] {
   const share = Math.floor((datasource.maxConcurrency ?? Infinity) / 4);
-  const limit = new ConcurrencyLimit(Math.max(1, Math.min(share, MAX_CONCURRENT_QUERIES)));
+  const limit = new ConcurrencyLimit(clamp(share, 1, MAX_CONCURRENT_QUERIES));
   return (...query) => limit.run(() => datasource.query(...query));
 }

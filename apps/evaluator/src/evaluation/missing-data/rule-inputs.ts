@@ -1,4 +1,4 @@
-import { getOrAdd, indexBy } from '@tocsin/common/collections';
+import { findMax, getOrAdd, indexBy } from '@tocsin/common/collections';
 import { quote } from '@tocsin/go/text/quote';
 import { type Labels, createLabels, labelValue } from '@tocsin/labels/label-set';
 import { compileSeriesMatcher } from '@tocsin/promql-engine/series-source';
@@ -157,7 +157,7 @@ function listAbsentLabels(node: Expression): Labels[] {
 }
 
 function longestRangeMs(inputs: readonly ExpressionInput[]): number {
-  return Math.max(0, ...inputs.map(({ rangeMs }) => rangeMs));
+  return findMax(inputs, ({ rangeMs }) => rangeMs);
 }
 
 function isAggregated(expression: Expression): boolean {

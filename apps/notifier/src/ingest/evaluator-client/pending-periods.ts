@@ -1,4 +1,5 @@
 import type { RangeQueryData } from '@tocsin/api/queries';
+import { findMax } from '@tocsin/common/collections';
 import { clamp } from '@tocsin/common/order';
 import { hasEntries } from '@tocsin/common/records';
 import { DAY_MS, HOUR_MS } from '@tocsin/common/time/units';
@@ -84,7 +85,7 @@ export function readPendingPeriods(
     const current = sinceFiring.find(({ lastMs }) => lastMs > endMs - stepMs / 2);
     const ended = sinceFiring.filter((run) => run !== current);
     if (sinceFiring.length === 0 || ended.length <= (found?.count ?? -1)) continue;
-    const longestMs = Math.max(0, ...ended.map(({ firstMs, lastMs }) => lastMs - firstMs + stepMs));
+    const longestMs = findMax(ended, ({ firstMs, lastMs }) => lastMs - firstMs + stepMs);
     const currentSinceMs = current?.firstMs ?? null;
     found = { count: ended.length, longestMs, fromMs: startMs, currentSinceMs, forMs, isRecorded };
   }

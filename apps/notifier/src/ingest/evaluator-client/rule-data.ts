@@ -1,5 +1,6 @@
 // Checks whether a rule has data to evaluate. A rule such as "disk is full" returns nothing both when the disk has
 // space and when its exporter is down, so the rule's own result can't tell these cases apart.
+import { findMax } from '@tocsin/common/collections';
 import { filterEntries } from '@tocsin/common/records';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import type { Expression, LabelMatcher, VectorSelector } from '@tocsin/promql/ast';
@@ -138,5 +139,5 @@ function limitTargets(queries: readonly string[]): string {
 /** Reads the result of `relatedDown` or `otherDown`: the targets with the value 0, and their count as one more series. */
 export function readDownTargets(result: readonly Series[], isRelated: boolean): DownTargets {
   const names = result.flatMap(({ labels }) => labelValue(labels, 'instance') ?? labelValue(labels, 'job') ?? []);
-  return { names: names.sort(), count: Math.max(0, ...result.map(({ value }) => value)), isRelated };
+  return { names: names.sort(), count: findMax(result, ({ value }) => value), isRelated };
 }

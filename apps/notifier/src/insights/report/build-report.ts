@@ -1,6 +1,7 @@
 // The report, as a pure function over the timeline. docs/reference/report.md defines its terms.
 import type { AlertAdvice, AlertLoad, Insights, LongerFor, Report, Suggestion } from '@tocsin/api/report';
 import { findMax } from '@tocsin/common/collections';
+import { clamp } from '@tocsin/common/order';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { forEachInSlices, type Sliced } from '@tocsin/common/time/slices';
 import type { Zone } from '@tocsin/go/time/zone';
@@ -55,7 +56,7 @@ interface Finding {
 /** Builds the report of a period. If the timeline begins during the period, so does the report. */
 export function* buildReport(source: ReportSource, query: ReportQuery): Sliced<BuiltReport> {
   const { toMs, zone } = query;
-  const fromMs = Math.min(toMs, Math.max(query.fromMs, source.beginsAtMs ?? -Infinity));
+  const fromMs = clamp(query.fromMs, source.beginsAtMs ?? -Infinity, toMs);
   const events = source.timeline.listOtherEvents();
   const firings = yield* collectRecordedFirings(events, source.alerts, source.timeline.oldestMs);
   const history = new FiringHistory(firings, toMs);

@@ -1,3 +1,4 @@
+import { sumBy } from '@tocsin/common/collections';
 import {
   listType,
   mapType,
@@ -30,7 +31,7 @@ interface NamedValue {
 const STRINGS_TYPE: ListType = listType(STRING, 'template.Strings', {
   Join: method(signature([STRING], STRING), (self, [separator], budget) => {
     const texts = self.items.map(getString);
-    budget.allowLength(texts.reduce((sum, text) => sum + text.length + getString(separator).length, 0));
+    budget.allowLength(sumBy(texts, (text) => text.length + getString(separator).length));
     return texts.join(getString(separator));
   }),
 });

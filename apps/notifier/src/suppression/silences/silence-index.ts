@@ -1,4 +1,5 @@
 import { addCount, appendTo, getOrAdd } from '@tocsin/common/collections';
+import { ascending } from '@tocsin/common/order';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { type RegexShape, analyzeRegexLiterals } from '@tocsin/labels/matchers/label-regex';
 import { createMatcher, type Matcher } from '@tocsin/labels/matchers/matcher';
@@ -48,7 +49,7 @@ export class SilenceIndex<Owner> {
   private readonly pool = new MatcherPool();
 
   add(owner: Owner, written: readonly SilenceMatcher[]): IndexedSet<Owner> {
-    const matchers = written.map((matcher) => this.pool.acquire(matcher)).sort((a, b) => a.cost - b.cost);
+    const matchers = written.map((matcher) => this.pool.acquire(matcher)).sort(ascending('cost'));
     const key = this.bestKey(matchers);
     const set = { owner, matchers, key };
     if (key === null) this.notIndexed.add(set);

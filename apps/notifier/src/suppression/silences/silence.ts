@@ -1,3 +1,4 @@
+import { descending } from '@tocsin/common/order';
 import type { Labels } from '@tocsin/labels/label-set';
 import { createMatcher, type Matcher } from '@tocsin/labels/matchers/matcher';
 
@@ -39,7 +40,7 @@ export function isAcknowledgingSilence({ comment }: Pick<Silence, 'comment'>, pr
 
 /** Returns the silence that expires last, or undefined if there are none. */
 export function findLongestSilence<S extends Silence>(silences: readonly S[]): S | undefined {
-  return [...silences].sort((a, b) => b.endsAtMs - a.endsAtMs)[0];
+  return silences.toSorted(descending(({ endsAtMs }) => endsAtMs))[0];
 }
 
 export type SilenceState = 'pending' | 'active' | 'expired';
