@@ -48,12 +48,16 @@ async function silenceStates(url: string): Promise<readonly string[]> {
   return silences.map(({ status }) => status.state);
 }
 
-/** Moves time forward by slightly less than an outage, and waits for the next heartbeat. Do not call it often in a row:
- *  it is longer than the lease of a flush, so a flush might never complete. */
-async function leap(notifier: InProcessNotifier<MovableClock>): Promise<void> {
-  notifier.clock.move(DOWNTIME_AFTER_MS - 1_000);
-  const movedMs = notifier.clock.nowMs();
-  await waitFor('a heartbeat', async () => (await notifier.lastHeartbeatMs()) >= movedMs, { everyMs: 5 });
+/**
+ * Moves time to `toMs` or a little later, in leaps that are too short to count as downtime. No notification may be due
+ * before `toMs`, because a leap makes its delivery time out, and it would be sent twice.
+ */
+async function leapTo(notifier: InProcessNotifier<MovableClock>, toMs: number): Promise<void> {
+  while (notifier.clock.nowMs() < toMs) {
+    notifier.clock.move(DOWNTIME_AFTER_MS / 2);
+    const movedMs = notifier.clock.nowMs();
+    await waitFor('a heartbeat', async () => (await notifier.lastHeartbeatMs()) >= movedMs, { everyMs: 5 });
+  }
 }
 
 // They mostly wait, so they wait together.
@@ -119,14 +123,15 @@ describe.concurrent.each([
   });
 
   it('resolves alerts without updates after the rest of their lifetime', async () => {
-    const { notifier, sink, clock } = await startNotified(MINUTE);
+    const { notifier, sink, clock, alerts } = await startNotified(MINUTE);
+    const earliestEndMs = Date.parse(alerts[0]!.endsAt!) + 6 * MINUTE;
     await notifier.halt();
     clock.move(6 * MINUTE);
     await notifier.resume();
-    for (let leaps = 0; leaps < 2; leaps++) await leap(notifier);
+    await leapTo(notifier, earliestEndMs - MINUTE / 2);
     await sleep(SOME_FLUSHES_MS);
     expect(sink.accepted).toHaveLength(2);
-    for (let leaps = 0; leaps < 3; leaps++) await leap(notifier);
+    await leapTo(notifier, earliestEndMs);
     await waitFor('both resolved notifications', () => sink.accepted.length === 4);
     expect(
       sink.accepted
