@@ -34,9 +34,9 @@ describe('secrets sent to receivers that repeat them', () => {
     const notifier = await started.add(new ClockedNotifier(new FakeClock(NOON_MS), { log }));
     await notifier.start(config);
     await notifier.fire(['a', 'b']);
-    await notifier.pass(70_000);
+    await notifier.pass(12_000);
     await notifier.resolve(['a']);
-    await notifier.pass(70_000);
+    await notifier.pass(12_000);
 
     // The receivers were sent the secrets.
     const targets = [servers.http, servers.secure].flatMap(({ requests }) => requests.map(({ target }) => target));
