@@ -119,7 +119,8 @@ async function startVictoriaMetrics(): Promise<{ url: string; stop(): Promise<vo
   const directory = new TempDirectory();
   const address = `127.0.0.1:${await freePort()}`;
   const args = [`-httpListenAddr=${address}`, `-storageDataPath=${directory.file('data')}`, '-retentionPeriod=100y'];
-  const server = await RunningProcess.spawn({ command: 'victoria-metrics', args });
+  // With several threads, it returns series in a random order, and some results depend on that order.
+  const server = await RunningProcess.spawn({ command: 'victoria-metrics', args, env: { GOMAXPROCS: '1' } });
   const url = `http://${address}`;
   await waitFor('VictoriaMetrics to be ready', async () => (await fetch(`${url}/health`)).ok);
   const stop = async (): Promise<void> => {
