@@ -83,7 +83,7 @@ export function carryOverRecords(
   };
   const target = selectOnCall(id);
   const sources = Array.from(move.alertsBySource, ([groupId, alerts]) => ({
-    records: markDeliveredPages(selectOnCall(groupId), registry, nowMs),
+    records: markDeliveredPages({ records: selectOnCall(groupId), alerts }, registry, nowMs),
     alerts,
   }));
   if (getLastSequence(target) > findMax(sources, ({ records }) => getLastSequence(records))) return [];
@@ -100,16 +100,23 @@ export function carryOverRecords(
 }
 
 /**
- * Returns a group's records with each delivered page marked as accepted. The group's next flush would do that, but an
- * edit can come first, and a page without an outcome counts as undelivered.
+ * Returns a group's records with each delivered page marked as accepted. The group's next flush would do that, but a
+ * route edit can come first, and the new group would then repeat the page.
+ *
+ * A call that is still waiting ends with its group. Its alerts count as unpaged, so that the new group calls for them
+ * even if another contact method has delivered the page. A delayed phone catches up by itself.
  */
-function markDeliveredPages(records: GroupRecords, registry: IntegrationRegistry, nowMs: number): GroupRecords {
+function markDeliveredPages({ records, alerts }: Source, registry: IntegrationRegistry, nowMs: number): GroupRecords {
   const record = records.get(ESCALATION);
   if (record?.escalation === undefined) return records;
   const pages = mapValues(record.escalation.pages, (page, name) => {
-    const outcome =
-      page.outcome ?? getPageOutcome({ records, integrations: registry.listForReceiver(name), nowMs }, name, page.atMs);
-    return outcome?.kind === 'accepted' ? { ...page, outcome } : page;
+    const integrations = registry.listForReceiver(name);
+    const outcome = page.outcome ?? getPageOutcome({ records, integrations, nowMs }, name, page.atMs);
+    if (outcome?.kind !== 'accepted') return page;
+    const isCallWaiting = integrations.some(
+      ({ key, takesOnlyPages, afterMs }) => takesOnlyPages && afterMs === undefined && records.get(key)?.pending,
+    );
+    return { ...page, outcome, ...(isCallWaiting && { unpaged: [...alerts] }) };
   });
   return new Map(records).set(ESCALATION, { ...record, escalation: { ...record.escalation, pages } });
 }
@@ -185,16 +192,19 @@ function narrowNotification(
 ): DeliveredNotification | null {
   const { sequence, atMs, calledAtMs, receiverData } = notified;
   const allOpen = openFingerprints(notified);
-  const open = allOpen.filter((fingerprint) => alerts.has(fingerprint));
+  const open = selectListed(alerts, allOpen);
   if (open.length === 0) return null;
-  const acknowledged = Object.entries(notified.acknowledged ?? {}).filter(([fingerprint]) => alerts.has(fingerprint));
+  const acknowledged = [...alerts].flatMap((fingerprint) => {
+    const acknowledgedMs = notified.acknowledged?.[fingerprint];
+    return acknowledgedMs === undefined ? [] : [[fingerprint, acknowledgedMs] as const];
+  });
   // Keep the chat message ID only if all open alerts move together. Otherwise, several groups would edit the same
   // message.
   const keepsMessage = receiverData !== undefined && open.length === allOpen.length;
   return {
     sequence,
     atMs,
-    firing: notified.firing.filter((fingerprint) => alerts.has(fingerprint)),
+    firing: selectListed(alerts, notified.firing),
     resolved: [],
     open,
     ...(acknowledged.length > 0 && { acknowledged: Object.fromEntries(acknowledged) }),
@@ -230,5 +240,13 @@ function continueEscalation(current: NotificationRecord, sources: readonly Sourc
 function listUnpagedAlerts(name: string, { records, alerts }: Source): readonly string[] {
   const page = records.get(ESCALATION)?.escalation?.pages[name];
   if (page?.outcome?.kind !== 'accepted') return [...alerts];
-  return (page.unpaged ?? []).filter((fingerprint) => alerts.has(fingerprint));
+  return selectListed(alerts, page.unpaged ?? []);
+}
+
+const setsByList = new WeakMap<readonly string[], Set<string>>();
+
+/** Returns those of `alerts` that are in `list`. A split compares one list with thousands of groups, so it is indexed. */
+function selectListed(alerts: ReadonlySet<string>, list: readonly string[]): string[] {
+  const listed = getOrAdd(setsByList, list, () => new Set(list));
+  return [...alerts].filter((fingerprint) => listed.has(fingerprint));
 }
