@@ -33,9 +33,9 @@ function getEarliestCountedMs({ played }: Facts, { notifier, atMs }: Sent): numb
 /** Checks that each alert of a call is open when the phone rings, however long the call has waited. */
 export function checkCallNeeded(facts: Facts, pages: readonly Sent[]): string[] {
   const calls = pages.filter(({ contact, atMs }) => isPhone(contact) && !facts.hasClockJumped(atMs));
-  return calls.flatMap(({ contact, atMs, firing, isWithoutState }) => {
+  return calls.flatMap(({ contact, atMs, firing, notifier, isWithoutState }) => {
     if (isWithoutState) return [];
-    const known = facts.getKnownSpan(atMs);
+    const known = facts.getKnownSpan(atMs, notifier);
     const closed = firing.filter((alert) => !facts.mayBeOpen(alert, known));
     return firing.length === 0 || closed.length > 0 ? [`${contact} at ${clockTime(atMs)}: ${closed.join(', ')}`] : [];
   });

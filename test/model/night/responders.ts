@@ -71,6 +71,11 @@ export class Responder {
     this.reassignments = new ReassignmentsService(changes, groups, NO_GROUP_SUPPRESSION);
   }
 
+  /** Says who knows of a request that this responder has served. */
+  get origin(): { isLocal: boolean; servedBy: string } {
+    return { isLocal: this.isLocal, servedBy: this.notifier.process.name };
+  }
+
   /** Sends a request for each group. Returns the names of all alerts in the groups for which it was accepted. */
   async request(event: EventOf<'acknowledges' | 'unacknowledges' | 'reassigns'>): Promise<string[]> {
     const groupIds = Array.from(this.notifier.active.groups.groups(), ({ id }) => id);
