@@ -111,6 +111,8 @@ class Installation {
   async runFor(durationMs: number): Promise<void> {
     const { notifier } = this;
     for (let passedMs = 0; passedMs < durationMs; passedMs += 10_000) {
+      // A step is longer than the lease of a delivery.
+      await notifier.waitForDeliveries();
       notifier.clock.move(10_000);
       await waitFor('a heartbeat', async () => notifier.clock.nowMs() - (await notifier.lastHeartbeatMs()) < 5_000);
     }
@@ -131,11 +133,14 @@ async function setUp(store: (typeof STORES)[number], groupInterval?: string) {
   const directory = await started.add(new TempDirectory());
   const source = await Installation.start(config, await openStore(store));
   const listSent = () => sink.accepted.map((arrival) => gist(arrival));
-  const waitForSent = (count: number) =>
-    waitFor(
+  const waitForSent = async (count: number, { notifier } = source) => {
+    await waitFor(
       () => `${count} in ${listSent()}`,
       () => listSent().length >= count,
     );
+    // A backup has only the notifications that have been recorded.
+    await notifier.waitForDeliveries();
+  };
   return { config, directory, file: directory.file('backup'), source, listSent, waitForSent };
 }
 
@@ -159,9 +164,9 @@ describe.each(STORES)('a backup of %s', (store) => {
     expect(await target.listSilences()).toEqual(['Silenced']);
     expect(await target.listGroups()).toEqual(groups);
     await target.fire('New');
-    await waitForSent(5);
+    await waitForSent(5, target);
     await target.resolve(open);
-    await waitForSent(6);
+    await waitForSent(6, target);
     expect(listSent().slice(4)).toEqual(['firing New', 'resolved Open']);
   });
 

@@ -1,8 +1,10 @@
 import type { Health } from '@tocsin/api/health';
 import { tocsin } from '@tocsin/cli/testing/fake-server';
+import { SENDERS } from '@tocsin/notifier/ingest/senders/sender-store';
 import { afterEach, describe, expect, it } from 'vitest';
 import { startRedis } from '../support/redis';
 import { Started } from '../support/started';
+import { waitFor } from '../support/wait-for';
 import { InProcessNotifier } from './support/in-process-notifier';
 import { MovableClock } from './support/movable-clock';
 
@@ -69,6 +71,8 @@ describe('the health checks', () => {
     notifier.clock.move(100_000);
     expect(await listProblems(notifier)).toEqual(['prometheus-eu has stopped sending']);
 
+    // Senders are saved with a delay, and not at shutdown.
+    await expect.poll(() => notifier.readRow(SENDERS, 'prometheus-eu'), POLL).toMatch(/"intervalMs":\d/);
     await notifier.halt();
     await notifier.resume();
     expect((await readHealth(notifier)).status).toBe('pending');
@@ -116,7 +120,11 @@ describe('the health checks', () => {
     const clock = new MovableClock();
     const first = await started.add(InProcessNotifier.start(CONFIG, clock, redis));
     const second = await started.add(InProcessNotifier.start(CONFIG, clock, redis));
-    await sendHeartbeats(second, 1_000);
+    // A slow request makes such short gaps uneven, and then it takes more than three heartbeats.
+    await waitFor('a regular sender', async () => {
+      await sendHeartbeats(second, 1_000);
+      return (await readHealth(second)).senders[0]?.state === 'on time';
+    });
     second.writeConfig(BROKEN_CONFIG);
     await second.reload();
     clock.move(2_000);

@@ -143,7 +143,7 @@ describe('tocsin silence run', () => {
   }
 
   it('extends the silence while the command runs, and lets it linger afterward', async () => {
-    const { first, finish } = await run('good', '--duration=3s', '--linger=1h');
+    const { first, finish } = await run('good', '--duration=9s', '--linger=1h');
     await waitFor('an extension', async () => (await listLive('good')).some(({ endsAt }) => endsAt > first.endsAt));
     expect((await finish(0)).code).toBe(0);
     expect((await listLive('good')).map(({ endsAt }) => endsAt > inHours(0.9))).toEqual([true]);

@@ -84,9 +84,10 @@ describe.concurrent('failed notification in a cluster (AM#3865)', () => {
       const { notifiers, sink } = await cluster(size);
       await sink.behave({ kind: 'status', status: 500 });
       await Promise.all(notifiers.map(({ url }) => postAlerts(url, [anAlert({ alertname: 'a' })])));
+      await waitFor('the first attempt', () => sink.arrivals.length > 0);
       await sleep(3_000);
       await sink.behave({ kind: 'accept' });
-      await waitFor('the notification', () => sink.accepted.length > 0, { limitMs: 10_000 });
+      await waitFor('the notification', () => sink.accepted.length > 0);
       await sleep(1_500);
       return sink;
     };
@@ -103,9 +104,10 @@ describe.concurrent('failed notification in a cluster (AM#3865)', () => {
   it('is taken over by another notifier if the first one stops while its attempt hangs', async () => {
     const { notifiers, sink } = await cluster(2, 'timeout: 2s');
     await sink.behave({ kind: 'hang' });
+    // Only the first attempt hangs.
+    sink.onArrival(() => void sink.behave({ kind: 'accept' }));
     await postAlerts(notifiers[0]?.url ?? '', [anAlert({ alertname: 'a' })]);
-    await waitFor('an attempt', () => sink.arrivals.length === 1);
-    await sink.behave({ kind: 'accept' });
+    await waitFor('an attempt', () => sink.arrivals.length > 0);
     await notifiers[0]?.halt();
     await waitFor('the notification', () => sink.accepted.length === 1, { limitMs: 20_000 });
     await sleep(2_000);

@@ -137,7 +137,7 @@ describe.concurrent('failed job', () => {
     });
     const producer = openBullmqProducer({ ...backend, definition, log: nullLog });
     await producer.add(message(1, 'a'));
-    await waitFor('both attempts', () => handled.length === 2);
+    await waitFor('both attempts', () => handled.length >= 2);
     const queue = new Queue(definition.name, { connection: backend.redis.commands, prefix: backend.keys.jobs() });
     await waitFor('the failed job', async () => (await queue.getFailedCount()) === 1);
     for (const slotMs of [2, 3, 4]) {

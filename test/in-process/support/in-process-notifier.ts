@@ -1,13 +1,16 @@
 import { randomUUID } from 'node:crypto';
+import type { Receivers } from '@tocsin/api/receivers';
 import { nullLog } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { NotifierOptions } from '@tocsin/notifier/app/notifier-options';
 import { DEFAULT_OPTIONS } from '@tocsin/notifier/app/testing/default-options';
 import { type RunningNotifier, startNotifier } from '@tocsin/notifier/main';
+import { getStoredNames, type RowKind, toRowKey } from '@tocsin/notifier/storage/shared-rows/row-store';
 import { type Backend, openBackend } from '@tocsin/state/instance/backend.client';
 import { waitForApi } from '../../support/alertmanager-api';
 import type { RedisEndpoint } from '../../support/redis';
 import { TempDirectory } from '../../support/temp-directory';
+import { waitFor } from '../../support/wait-for';
 import { MovableClock } from './movable-clock';
 
 /** A complete notifier in the test's process, so that its clock can be moved. It keeps its state over `halt` and
@@ -57,6 +60,14 @@ export class InProcessNotifier<C extends Clock = Clock> {
     if (this.backend?.kind === 'redis') await this.backend.redis.commands.ping().catch(() => undefined);
   }
 
+  /** Waits until no notification is pending. A receiver has a notification before the notifier has recorded that. */
+  async waitForDeliveries(): Promise<void> {
+    await waitFor('all deliveries to be recorded', async () => {
+      const { receivers } = (await (await fetch(`${this.url}/api/tocsin/v1/receivers`)).json()) as Receivers;
+      return receivers.every(({ integrations }) => integrations.every(({ waiting }) => waiting === 0));
+    });
+  }
+
   /** Starts it again on its directory, and on another Redis if there is one. */
   async resume(redis = this.redis, options: Partial<NotifierOptions> = {}): Promise<void> {
     this.redis = redis;
@@ -92,6 +103,12 @@ export class InProcessNotifier<C extends Clock = Clock> {
     }
     const text = backend?.store.textTable('liveness').get('liveness');
     return text === undefined ? 0 : (JSON.parse(text) as { aliveMs: number }).aliveMs;
+  }
+
+  /** Returns the text of a row in its embedded store. */
+  readRow<Row>(kind: RowKind<Row>, id: string): string | undefined {
+    if (this.backend?.kind !== 'embedded') throw new Error('the notifier has no embedded store');
+    return this.backend.store.textTable(getStoredNames(kind).table).get(toRowKey(id));
   }
 
   writeConfig(text: string): void {
