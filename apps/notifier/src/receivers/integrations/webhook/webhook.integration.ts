@@ -120,7 +120,7 @@ function encodeTail(
   const { notification } = facts;
   const { acknowledgement, loudness, why } = notification;
   return (
-    `],"notification_reason":"${notification.reason}"` +
+    `],"notification_reason":${JSON.stringify(notification.reason)}` +
     `,"groupLabels":${encodeStringMap(notification.groupLabels)}` +
     `,"commonLabels":${encodeLabels(facts.commonLabels)}` +
     `,"commonAnnotations":${encodeLabels(facts.commonAnnotations)}` +
