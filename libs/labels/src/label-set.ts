@@ -27,6 +27,11 @@ export function labelValue(labels: Labels, name: string): string | undefined {
   return typeof value === 'string' ? value : undefined;
 }
 
+/** Returns a map key for the values of these labels. As in Prometheus, a missing label equals an empty one. */
+export function toValuesKey(labels: Labels, names: readonly string[]): string {
+  return JSON.stringify(names.map((name) => labelValue(labels, name) ?? ''));
+}
+
 /** Returns the value of the label `alertname`, or '' if there is none. */
 export function readAlertName(labels: Labels): string {
   return labelValue(labels, 'alertname') ?? '';

@@ -1,5 +1,5 @@
 import { appendTo, countIf, getOrAdd } from '@tocsin/common/collections';
-import { type Labels, labelValue, sortedNames } from '@tocsin/labels/label-set';
+import { type Labels, labelValue, sortedNames, toValuesKey } from '@tocsin/labels/label-set';
 import type { Sample } from '../datasource/datasource';
 import type { AlertingRule, RuleGroup } from '../rules/rule-group';
 import { getSampleLabels, isActive, type RuleAlerts } from './alert-state';
@@ -40,10 +40,6 @@ export class Successors {
     }
     return best;
   }
-}
-
-function toValuesKey(labels: Labels, names: readonly string[]): string {
-  return JSON.stringify(names.map((name) => labelValue(labels, name)));
 }
 
 /**

@@ -168,7 +168,7 @@ function place({ spec, children }: Shape, hash: string, key: string, placed: Pla
 function childHashes(children: readonly Shape[], parent: string): Map<Shape, string> {
   const counts = new Map<string, number>();
   const hashes = new Map<Shape, string>();
-  for (const child of [...children].sort((a, b) => compareBytes(a.whole, b.whole))) {
+  for (const child of children.toSorted((a, b) => compareBytes(a.whole, b.whole))) {
     const ordinal = addCount(counts, child.own) - 1;
     hashes.set(child, hashParts(parent, child.own, String(ordinal)));
   }

@@ -56,5 +56,5 @@ export async function loadTestedRules(
   const loaded = await new RuleFiles().load(ruleFiles, options);
   if (!loaded.ok) return loaded;
   const rank = ({ name }: RuleGroup): number => Math.max(0, groupOrder.indexOf(name));
-  return { ...loaded, groups: [...loaded.groups].sort(ascending(rank)) };
+  return { ...loaded, groups: loaded.groups.toSorted(ascending(rank)) };
 }

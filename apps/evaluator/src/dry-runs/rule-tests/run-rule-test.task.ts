@@ -125,7 +125,7 @@ class RuleTestRunner {
   async run(): Promise<RuleTestRun> {
     const { startMs, expressions } = this.test;
     const { intervalMs } = this.file;
-    const alerts = [...this.test.alerts].sort(ascending('evalTimeMs'));
+    const alerts = this.test.alerts.toSorted(ascending('evalTimeMs'));
     const evaluator = this.createEvaluator();
     const endMs = startMs + getLastEvalTimeMs(this.test);
     for (const atMs of stepThroughTime(startMs, endMs + 1, intervalMs)) {

@@ -1,6 +1,6 @@
 import { getOrAdd } from '@tocsin/common/collections';
 import { hasEntries } from '@tocsin/common/records';
-import { type Labels, labelValue } from '@tocsin/labels/label-set';
+import { type Labels, toValuesKey } from '@tocsin/labels/label-set';
 import type { ScrapeFailure } from '@tocsin/promql-engine/metrics-store';
 import type { Datasource, QueryExtras, Sample } from '../../datasource/datasource';
 import type { RemovedJobs } from './removed-jobs';
@@ -99,7 +99,3 @@ export class SeriesByLabels {
 }
 
 const NO_SAMPLES = new SeriesByLabels([]);
-
-function toValuesKey(labels: Labels, names: readonly string[]): string {
-  return JSON.stringify(names.map((name) => labelValue(labels, name) ?? ''));
-}

@@ -4,6 +4,7 @@ import type { Health } from '@tocsin/api/health';
 import type { Labels } from '@tocsin/api/labels';
 import type { Schedule, Schedules } from '@tocsin/api/receivers';
 import type { TimelinePage } from '@tocsin/api/timeline';
+import { descending } from '@tocsin/common/order';
 import * as z from 'zod';
 import type { ToolResult } from './encode-result';
 import type { OwnApiClient } from './own-api.client';
@@ -58,7 +59,7 @@ const listAlerts = defineTool(
       const count = countsByName.get(name) ?? 0;
       if (count > 0 || countsByName.size < MAX_COUNTED_NAMES) countsByName.set(name, count + 1);
     });
-    const mostFrequent = [...countsByName].sort(([, a], [, b]) => b - a).slice(0, MAX_LISTED_NAMES);
+    const mostFrequent = [...countsByName].sort(descending(([, count]) => count)).slice(0, MAX_LISTED_NAMES);
     const leftOut = [
       ...describeRest('alerts', alerts.length, total),
       ...describeRest('byName', mostFrequent.length, countsByName.size),

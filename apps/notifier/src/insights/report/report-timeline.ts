@@ -1,5 +1,6 @@
 // Keeps what the report needs from the timeline.
 import { appendTo } from '@tocsin/common/collections';
+import { ascending } from '@tocsin/common/order';
 import type { Labels } from '@tocsin/labels/label-set';
 import {
   type DeliveredPage,
@@ -47,7 +48,7 @@ export class ReportTimeline {
   /** Returns the events that aren't about delivered notifications, oldest first. */
   listOtherEvents(): TimelineEvent[] {
     // The notifiers of a cluster store their events in batches, so the timeline is only roughly ordered by time.
-    return this.others.toReversed().sort((a, b) => a.atMs - b.atMs);
+    return this.others.toReversed().sort(ascending('atMs'));
   }
 }
 

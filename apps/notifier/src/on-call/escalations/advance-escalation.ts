@@ -1,3 +1,4 @@
+import { findMax } from '@tocsin/common/collections';
 import { ProgressCheck } from '@tocsin/common/time/progress';
 import { isImplausiblyInFuture } from '@tocsin/common/time/set-back';
 import type { Escalation, Page, PageOutcome } from '../../storage/notifications/escalation';
@@ -281,7 +282,7 @@ function skipUnreachable(progress: Progress): Move | null {
     const isFallbackDue = !isDelivered(escalation.pages[fallback]) && !wasPaged;
     if (isFallbackDue) return { kind: 'page', names: [fallback], reason: 'nobody reached' };
   }
-  const restartMs = Math.max(stepMs, ...lastStep.names.map((name) => progress.getPagedMs(name))) + RESTART_WAIT_MS;
+  const restartMs = findMax(lastStep.names, (name) => progress.getPagedMs(name), stepMs) + RESTART_WAIT_MS;
   return restartMs > nowMs ? { kind: 'wait', untilMs: restartMs, isUnreached } : { kind: 'restart' };
 }
 

@@ -1,3 +1,4 @@
+import { findMax } from '@tocsin/common/collections';
 import type { Escalation } from '../../storage/notifications/escalation';
 import type { ResolvedStep } from '../policies/escalation-policy';
 import { advanceEscalation, findNextStep } from './advance-escalation';
@@ -12,7 +13,7 @@ const MAX_RESPONSE_MS = 5 * 60_000;
 export function isResponseOverdue(escalation: Escalation, steps: readonly ResolvedStep[], nowMs: number): boolean {
   const reachable = Object.values(escalation.pages).filter(({ outcome }) => outcome?.kind !== 'failed');
   if (reachable.length === 0) return true;
-  const pagedMs = Math.max(escalation.step?.atMs ?? 0, ...reachable.map(({ firstMs, atMs }) => firstMs ?? atMs));
+  const pagedMs = findMax(reachable, ({ firstMs, atMs }) => firstMs ?? atMs, escalation.step?.atMs);
   const [previous, last] = steps.slice(-2);
   const gapMs = previous === undefined || last === undefined ? Infinity : last.afterMs - previous.afterMs;
   return nowMs - pagedMs >= Math.min(gapMs, MAX_RESPONSE_MS);

@@ -84,8 +84,7 @@ export class SilenceLookup {
   /**
    * Returns the IDs of the active silences that match, earliest start first. An empty fingerprint bypasses the cache.
    */
-  silencedBy(alert: LabelledAlert, nowMs: number): readonly string[] {
-    const { fingerprint, labels } = alert;
+  silencedBy({ fingerprint, labels }: LabelledAlert, nowMs: number): readonly string[] {
     const current = fingerprint === '' ? [...this.current.owners(labels)] : this.cachedMatches(labels);
     const matches = nowMs < this.endedBeforeMs ? [...current, ...this.ended.owners(labels)] : current;
     if (matches.length === 0) return NONE;
