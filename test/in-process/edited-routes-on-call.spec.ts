@@ -158,6 +158,18 @@ describe.each(['reload', 'restart'] as const)('an edited route that keeps its re
 });
 
 describe('a route that comes back', () => {
+  it('pages for an alert that has resolved and fired again, although its old group last saw it firing', async () => {
+    const { notifier, messages, fire, edit } = await startEscalation('reload', 'a finer group_by');
+    await fire();
+    await edit('original');
+    await notifier.resolve(['b'], DB);
+    await notifier.pass(1.5 * MINUTE_MS);
+    await notifier.fire(['b'], DB, DAY_MS);
+    const sent = messages.length;
+    await edit('a finer group_by');
+    expect(messages.slice(sent)).toEqual(['4m alice firing']);
+  });
+
   it.each([
     ['another matcher', '4m alice resolved'],
     ['another receiver', '1m alice acknowledged'],

@@ -71,7 +71,7 @@ export class Responder {
     this.reassignments = new ReassignmentsService(changes, groups, NO_GROUP_SUPPRESSION);
   }
 
-  /** Says who knows of a request that this responder has served. */
+  /** The notifier that serves the request, and whether only it will know of it because Redis is down. */
   get origin(): { isLocal: boolean; servedBy: string } {
     return { isLocal: this.isLocal, servedBy: this.notifier.process.name };
   }

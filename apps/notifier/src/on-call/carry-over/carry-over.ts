@@ -5,6 +5,7 @@ import { mapValues } from '@tocsin/common/records';
 import type { GroupIndex, GroupRef } from '../../dispatch/groups';
 import type { IntegrationRegistry } from '../../receivers/configured.integration';
 import type { AlertView } from '../../storage/alerts/alert-store';
+import type { Escalation } from '../../storage/notifications/escalation';
 import type { RecordChange } from '../../storage/notifications/notification-log';
 import {
   type DeliveredNotification,
@@ -83,7 +84,7 @@ export function carryOverRecords(
   };
   const target = selectOnCall(id);
   const sources = Array.from(move.alertsBySource, ([groupId, alerts]) => ({
-    records: markDeliveredPages({ records: selectOnCall(groupId), alerts }, registry, nowMs),
+    records: markDeliveredPages(selectOnCall(groupId), registry, nowMs),
     alerts,
   }));
   if (getLastSequence(target) > findMax(sources, ({ records }) => getLastSequence(records))) return [];
@@ -91,10 +92,7 @@ export function carryOverRecords(
   const keys = new Set(sources.flatMap(({ records }) => [...records.keys()]));
   return [...keys].flatMap((key) => {
     const current = target.get(key) ?? NO_RECORD;
-    const record =
-      key === ESCALATION
-        ? continueEscalation(current, sources)
-        : (continueContact(key, current, sources) ?? keepDeliveredPage(key, current, sources));
+    const record = key === ESCALATION ? continueEscalation(current, sources) : continueContact(key, current, sources);
     return record === null ? [] : [{ integration: key, expectedRevision: current.revision, record }];
   });
 }
@@ -102,21 +100,14 @@ export function carryOverRecords(
 /**
  * Returns a group's records with each delivered page marked as accepted. The group's next flush would do that, but a
  * route edit can come first, and the new group would then repeat the page.
- *
- * A call that is still waiting ends with its group. Its alerts count as unpaged, so that the new group calls for them
- * even if another contact method has delivered the page. A delayed phone catches up by itself.
  */
-function markDeliveredPages({ records, alerts }: Source, registry: IntegrationRegistry, nowMs: number): GroupRecords {
+function markDeliveredPages(records: GroupRecords, registry: IntegrationRegistry, nowMs: number): GroupRecords {
   const record = records.get(ESCALATION);
   if (record?.escalation === undefined) return records;
   const pages = mapValues(record.escalation.pages, (page, name) => {
     const integrations = registry.listForReceiver(name);
     const outcome = page.outcome ?? getPageOutcome({ records, integrations, nowMs }, name, page.atMs);
-    if (outcome?.kind !== 'accepted') return page;
-    const isCallWaiting = integrations.some(
-      ({ key, takesOnlyPages, afterMs }) => takesOnlyPages && afterMs === undefined && records.get(key)?.pending,
-    );
-    return { ...page, outcome, ...(isCallWaiting && { unpaged: [...alerts] }) };
+    return outcome?.kind === 'accepted' ? { ...page, outcome } : page;
   });
   return new Map(records).set(ESCALATION, { ...record, escalation: { ...record.escalation, pages } });
 }
@@ -130,7 +121,10 @@ function getLastSequence(records: GroupRecords): number {
 
 /**
  * Builds the new group's notification log record for one contact method, by merging what that contact method was last
- * notified of in the source groups. Returns null if none of the moved alerts is still open for that contact method.
+ * notified of in the source groups. Returns null if it has never been notified.
+ *
+ * A record that lists no alerts is still needed. It shows which page was delivered, and it replaces the outdated record
+ * of a group that has existed before, which could make a new firing look as if it had been paged for.
  */
 function continueContact(
   key: string,
@@ -161,46 +155,18 @@ function continueContact(
   return { ...current, sequence: Math.max(current.sequence, latest.sequence), lastNotified };
 }
 
-/**
- * Builds a record that lists no alerts, but shows that a contact method has delivered its person's latest page. Without
- * it, a delayed contact method would send that page again when the new group has an open alert.
- *
- * Returns null if the contact method hasn't delivered that page, or already has a record in the new group. Also returns
- * null if there are several source groups, because their escalations have different pages.
- */
-function keepDeliveredPage(
-  key: string,
-  current: NotificationRecord,
-  [source, ...others]: readonly Source[],
-): NotificationRecord | null {
-  if (source === undefined || others.length > 0 || current.lastNotified !== null) return null;
-  const page = source.records.get(ESCALATION)?.escalation?.pages[toIntegrationName(key).receiver];
-  const { lastNotified } = source.records.get(key) ?? NO_RECORD;
-  if (page?.outcome?.kind !== 'accepted' || lastNotified?.calledAtMs !== page.atMs) return null;
-  const { sequence, atMs, calledAtMs } = lastNotified;
-  const withoutAlerts = { sequence, atMs, calledAtMs, firing: [], resolved: [], open: [] };
-  return { ...current, sequence: Math.max(current.sequence, sequence), lastNotified: withoutAlerts };
-}
-
-/**
- * Returns a copy of a delivered notification that covers only `alerts`. Returns null if none of those alerts is open,
- * which means notified as firing and not yet as resolved.
- */
-function narrowNotification(
-  notified: DeliveredNotification,
-  alerts: ReadonlySet<string>,
-): DeliveredNotification | null {
+/** Returns a copy of a delivered notification that covers only `alerts`. */
+function narrowNotification(notified: DeliveredNotification, alerts: ReadonlySet<string>): DeliveredNotification {
   const { sequence, atMs, calledAtMs, receiverData } = notified;
   const allOpen = openFingerprints(notified);
   const open = selectListed(alerts, allOpen);
-  if (open.length === 0) return null;
   const acknowledged = [...alerts].flatMap((fingerprint) => {
     const acknowledgedMs = notified.acknowledged?.[fingerprint];
     return acknowledgedMs === undefined ? [] : [[fingerprint, acknowledgedMs] as const];
   });
   // Keep the chat message ID only if all open alerts move together. Otherwise, several groups would edit the same
   // message.
-  const keepsMessage = receiverData !== undefined && open.length === allOpen.length;
+  const keepsMessage = receiverData !== undefined && open.length > 0 && open.length === allOpen.length;
   return {
     sequence,
     atMs,
@@ -223,14 +189,27 @@ function continueEscalation(current: NotificationRecord, sources: readonly Sourc
   const records = sources.flatMap((source) => source.records.get(ESCALATION) ?? []);
   const all = records.flatMap(({ escalation }) => escalation ?? []);
   const running = all.filter(({ pausedSinceMs }) => pausedSinceMs === undefined);
-  const [escalation] = (running.length > 0 ? running : all).toSorted(ascending('startMs'));
+  const [escalation, ...others] = (running.length > 0 ? running : all).toSorted(ascending('startMs'));
   if (escalation === undefined) return null;
   const sequence = findMax(records, (record) => record.sequence, current.sequence + 1);
-  const pages = mapValues(escalation.pages, (page, name) => {
+  const pages = mapValues(mergePages(escalation, others), (page, name) => {
     const unpaged = sources.flatMap((source) => listUnpagedAlerts(name, source));
     return unpaged.length === 0 || page.outcome?.kind !== 'accepted' ? page : { ...page, unpaged };
   });
   return { ...current, sequence, escalation: { ...escalation, pages } };
+}
+
+/**
+ * Returns each person's latest page in any of the escalations, so that the one that continues neither repeats a recent
+ * page nor drops an undelivered one. Delayed contact methods keep their times, which count from the first page.
+ */
+function mergePages(continued: Escalation, others: readonly Escalation[]): Escalation['pages'] {
+  const pages = { ...continued.pages };
+  for (const [name, page] of others.flatMap((other) => Object.entries(other.pages))) {
+    const { atMs, firstMs = atMs } = (pages[name] ??= page);
+    if (page.atMs > atMs) pages[name] = { ...page, firstMs };
+  }
+  return pages;
 }
 
 /**
@@ -245,7 +224,10 @@ function listUnpagedAlerts(name: string, { records, alerts }: Source): readonly 
 
 const setsByList = new WeakMap<readonly string[], Set<string>>();
 
-/** Returns those of `alerts` that are in `list`. A split compares one list with thousands of groups, so it is indexed. */
+/**
+ * Returns those of `alerts` that are in `list`. An edit of `group_by` can split one group into thousands that all check
+ * the same list, so its set is cached.
+ */
 function selectListed(alerts: ReadonlySet<string>, list: readonly string[]): string[] {
   const listed = getOrAdd(setsByList, list, () => new Set(list));
   return [...alerts].filter((fingerprint) => listed.has(fingerprint));
