@@ -31,8 +31,8 @@ export const RANGE_FUNCTIONS: ReadonlyMap<string, RangeFunction> = new Map<strin
   ['sum_over_time', sumOverTime],
   ['ts_of_first_over_time', ({ timesMs, from }) => timesMs[from]! / 1000],
   ['ts_of_last_over_time', ({ timesMs, to }) => timesMs[to - 1]! / 1000],
-  ['ts_of_max_over_time', timeOfMaximum],
-  ['ts_of_min_over_time', timeOfMinimum],
+  ['ts_of_max_over_time', (window) => timeOfExtreme(window, 1)],
+  ['ts_of_min_over_time', (window) => timeOfExtreme(window, -1)],
 ]);
 
 /** The range functions that keep the metric name, because they return one of the series' samples unchanged. */
@@ -117,17 +117,11 @@ function addMean(area: Sum, first: number, second: number, seconds: number): voi
   area.add(mean.total * seconds);
 }
 
-/** Implements `ts_of_min_over_time`: the Unix time of the smallest value, in seconds. In a tie, the latest wins. */
-function timeOfMinimum({ timesMs, values, from, to }: Window): number {
+/** Returns the Unix time of the largest value, or of the smallest if `sign` is -1, in seconds. In a tie, the latest wins. */
+function timeOfExtreme({ timesMs, values, from, to }: Window, sign: number): number {
   let best = from;
-  for (let at = from; at < to; at++) if (values[at]! <= values[best]! || Number.isNaN(values[best])) best = at;
-  return timesMs[best]! / 1000;
-}
-
-/** Implements `ts_of_max_over_time`: the Unix time of the largest value, in seconds. In a tie, the latest wins. */
-function timeOfMaximum({ timesMs, values, from, to }: Window): number {
-  let best = from;
-  for (let at = from; at < to; at++) if (values[at]! >= values[best]! || Number.isNaN(values[best])) best = at;
+  for (let at = from; at < to; at++)
+    if (sign * values[at]! >= sign * values[best]! || Number.isNaN(values[best])) best = at;
   return timesMs[best]! / 1000;
 }
 
