@@ -124,7 +124,7 @@ function getLastSequence(records: GroupRecords): number {
  * notified of in the source groups. Returns null if it has never been notified.
  *
  * A record that lists no alerts is still needed. It shows which page was delivered, and it replaces the outdated record
- * of a group that has existed before, which could make a new firing look as if it had been paged for.
+ * of a group that an undone edit brings back, which could make a new firing look as if it had been paged for.
  */
 function continueContact(
   key: string,
@@ -144,12 +144,15 @@ function continueContact(
   if (parts.length === 0) return null;
   const latest = parts.reduce((a, b) => (b.sequence > a.sequence ? b : a));
   const acknowledged = parts.flatMap((part) => Object.entries(part.acknowledged ?? {}));
+  // A later page of an escalation that is over must not count for one that continues.
+  const calledAtMs = findMax(selectRunning(sources), ({ records }) => records.get(key)?.lastNotified?.calledAtMs ?? 0);
   const lastNotified: DeliveredNotification = {
     ...latest,
     // Other notifiers update their in-memory copy of the last notification only if the new one has a later time.
     atMs: Math.max(latest.atMs, (current.lastNotified?.atMs ?? 0) + 1),
     firing: unique(parts.flatMap(({ firing }) => firing)),
     open: unique(parts.flatMap(openFingerprints)),
+    ...(calledAtMs > 0 && { calledAtMs }),
     ...(acknowledged.length > 0 && { acknowledged: Object.fromEntries(acknowledged) }),
   };
   return { ...current, sequence: Math.max(current.sequence, latest.sequence), lastNotified };
@@ -157,7 +160,7 @@ function continueContact(
 
 /** Returns a copy of a delivered notification that covers only `alerts`. */
 function narrowNotification(notified: DeliveredNotification, alerts: ReadonlySet<string>): DeliveredNotification {
-  const { sequence, atMs, calledAtMs, receiverData } = notified;
+  const { sequence, atMs, receiverData } = notified;
   const allOpen = openFingerprints(notified);
   const open = selectListed(alerts, allOpen);
   const acknowledged = [...alerts].flatMap((fingerprint) => {
@@ -174,7 +177,6 @@ function narrowNotification(notified: DeliveredNotification, alerts: ReadonlySet
     resolved: [],
     open,
     ...(acknowledged.length > 0 && { acknowledged: Object.fromEntries(acknowledged) }),
-    ...(calledAtMs !== undefined && { calledAtMs }),
     ...(keepsMessage && { receiverData }),
   };
 }
@@ -186,12 +188,10 @@ function narrowNotification(notified: DeliveredNotification, alerts: ReadonlySet
  * one group. That way, no page is delayed.
  */
 function continueEscalation(current: NotificationRecord, sources: readonly Source[]): NotificationRecord | null {
-  const records = sources.flatMap((source) => source.records.get(ESCALATION) ?? []);
-  const all = records.flatMap(({ escalation }) => escalation ?? []);
-  const running = all.filter(({ pausedSinceMs }) => pausedSinceMs === undefined);
-  const [escalation, ...others] = (running.length > 0 ? running : all).toSorted(ascending('startMs'));
+  const candidates = selectRunning(sources).flatMap(({ records }) => records.get(ESCALATION)?.escalation ?? []);
+  const [escalation, ...others] = candidates.sort(ascending('startMs'));
   if (escalation === undefined) return null;
-  const sequence = findMax(records, (record) => record.sequence, current.sequence + 1);
+  const sequence = findMax(sources, ({ records }) => records.get(ESCALATION)?.sequence ?? 0, current.sequence + 1);
   const pages = mapValues(mergePages(escalation, others), (page, name) => {
     const unpaged = sources.flatMap((source) => listUnpagedAlerts(name, source));
     return unpaged.length === 0 || page.outcome?.kind !== 'accepted' ? page : { ...page, unpaged };
@@ -199,15 +199,27 @@ function continueEscalation(current: NotificationRecord, sources: readonly Sourc
   return { ...current, sequence, escalation: { ...escalation, pages } };
 }
 
+/** Returns the sources whose escalation is running, or all sources if none is. */
+function selectRunning(sources: readonly Source[]): readonly Source[] {
+  const running = sources.filter(({ records }) => {
+    const escalation = records.get(ESCALATION)?.escalation;
+    return escalation && escalation.pausedSinceMs === undefined;
+  });
+  return running.length > 0 ? running : sources;
+}
+
 /**
- * Returns each person's latest page in any of the escalations, so that the one that continues neither repeats a recent
- * page nor drops an undelivered one. Delayed contact methods keep their times, which count from the first page.
+ * Returns each person's latest page in any of the escalations, so that the one that continues neither repeats it nor
+ * drops its call. A failed page replaces no other, because the person would count as unreachable. The delays of contact
+ * methods count from the person's earliest page.
  */
 function mergePages(continued: Escalation, others: readonly Escalation[]): Escalation['pages'] {
   const pages = { ...continued.pages };
   for (const [name, page] of others.flatMap((other) => Object.entries(other.pages))) {
-    const { atMs, firstMs = atMs } = (pages[name] ??= page);
-    if (page.atMs > atMs) pages[name] = { ...page, firstMs };
+    const known = pages[name] ?? page;
+    const latest = page.atMs > known.atMs && page.outcome?.kind !== 'failed' ? page : known;
+    const firstMs = Math.min(known.firstMs ?? known.atMs, page.firstMs ?? page.atMs);
+    pages[name] = firstMs < latest.atMs ? { ...latest, firstMs } : latest;
   }
   return pages;
 }
