@@ -56,7 +56,7 @@ function selectAlertsForPerson(draft: NotificationDraft, flush: FlushState): Not
     resolved,
     alerts: () =>
       context.members.filter((alert) => listed.has(alert)).map((alert) => toNotifiedAlert(alert, draft, flush)),
-    // Treat the group as not empty. The next regular flush removes its resolved alerts.
+    // An update may leave out alerts, so only `closeResolvedGroup` can tell that the group is empty.
     withheld: { firing: true, ended: [], ...(open.length > 0 && { open }) },
   };
 }

@@ -20,7 +20,7 @@ import {
   type PendingNotification,
 } from '../../storage/notifications/notification-record';
 import { closeMuted } from './close-muted';
-import { closeWithReceiver } from './close-with-receiver';
+import { closeResolvedGroup } from './close-resolved-group';
 import {
   type NotificationDraft,
   type FlushState,
@@ -54,7 +54,7 @@ const STEPS: readonly { readonly step: FlushStep; readonly isNeeded?: (context: 
   },
   { step: repeatNotification },
   { step: dropUpdates, isNeeded: ({ integrations }) => integrations.some(({ takesOnlyPages }) => takesOnlyPages) },
-  { step: closeWithReceiver, isNeeded: ({ onCall }) => onCall.hasPolicy },
+  { step: closeResolvedGroup, isNeeded: ({ onCall }) => onCall.hasPolicy },
   { step: keepAwaitedAlerts, isNeeded: ({ awaitedByIntegration }) => awaitedByIntegration !== undefined },
 ];
 
