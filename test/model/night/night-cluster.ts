@@ -48,12 +48,12 @@ export type CountedCall = Pick<Sent, 'contact' | 'notifier' | 'atMs'>;
 const NOTIFIERS = 2;
 const metrics = new NotifierMetrics(new MetricsRegistry(), NO_BUILD);
 
-const PHONE = {
-  takesOnlyPages: true,
-  ignoresAcknowledgements: true,
+const toPhoneTraits = ({ callIntervalMs = CALL_INTERVAL_MS }: Night) => ({
+  takesOnlyPages: true as const,
+  ignoresAcknowledgements: true as const,
   sendResolved: false,
-  limits: { ...DEFAULT_LIMITS, rate: { perSecond: SECOND_MS / CALL_INTERVAL_MS, burst: 1 } },
-} as const;
+  limits: { ...DEFAULT_LIMITS, rate: { perSecond: SECOND_MS / callIntervalMs, burst: 1 } },
+});
 
 /** A night with more flushes is in an endless loop. */
 const MAX_FLUSHES = 5_000;
@@ -213,7 +213,7 @@ export class NightCluster {
         receiver,
         kind,
         afterMs: night.delays?.[key],
-        ...(isPhone(key) && PHONE),
+        ...(isPhone(key) && toPhoneTraits(night)),
         notify: (notification, signal) => this.contacts.notify(process, key, notification, signal),
       });
     });

@@ -99,7 +99,7 @@ export function carryOverRecords(
 
 /**
  * Returns a group's records with each delivered page marked as accepted. The group's next flush would do that, but a
- * route edit can come first, and the new group would then repeat the page.
+ * route edit can come first, and only an accepted page can tell which alerts it did not cover (`Page.unpaged`).
  */
 function markDeliveredPages(records: GroupRecords, registry: IntegrationRegistry, nowMs: number): GroupRecords {
   const record = records.get(ESCALATION);
@@ -185,7 +185,7 @@ function narrowNotification(notified: DeliveredNotification, alerts: ReadonlySet
  * Returns the new group's escalation record, copied from a source group. Returns null if no source has an escalation.
  *
  * If several sources have one, the running escalation that started first continues, as if the alerts had always been in
- * one group. That way, no page is delayed.
+ * one group.
  */
 function continueEscalation(current: NotificationRecord, sources: readonly Source[]): NotificationRecord | null {
   const candidates = selectRunning(sources).flatMap(({ records }) => records.get(ESCALATION)?.escalation ?? []);
