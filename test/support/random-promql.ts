@@ -88,7 +88,8 @@ export class RandomPromql {
   }
 
   private modifiers(): string {
-    const seconds = this.random.integer(-300, 900);
+    // Prometheus 2 rejects `offset 0s`.
+    const seconds = this.random.integer(-300, 900) || 1;
     const at = Math.floor(this.endMs / 1000) - this.random.integer(0, 1200);
     return this.random.pick(['', '', '', '', ` offset ${seconds}s`, ` @ ${at}`, ` @ ${at} offset ${seconds}s`]);
   }

@@ -119,7 +119,7 @@ async function startVictoriaMetrics(): Promise<{ url: string; stop(): Promise<vo
   const directory = new TempDirectory();
   const address = `127.0.0.1:${await freePort()}`;
   const args = [`-httpListenAddr=${address}`, `-storageDataPath=${directory.file('data')}`, '-retentionPeriod=100y'];
-  // With several threads, it returns series in a random order, and some results depend on that order.
+  // Some results varied from run to run, probably with the order in which several threads return series.
   const server = await RunningProcess.spawn({ command: 'victoria-metrics', args, env: { GOMAXPROCS: '1' } });
   const url = `http://${address}`;
   await waitFor('VictoriaMetrics to be ready', async () => (await fetch(`${url}/health`)).ok);

@@ -75,7 +75,10 @@ async function attackWith(started: Started, random: Random, durationMs: number):
   const expected = new Set(targets.map(({ route }) => nameOf(route)));
   const responded = new Set<string>();
   const endMs = Date.now() + durationMs;
-  const isOver = () => Date.now() >= endMs + (responded.size < expected.size ? MAX_EXTENSION_MS : 0);
+  // If one client throws, the others must stop too, or they would starve the next test file in this process.
+  let isStopped = false;
+  await started.add({ stop: async () => void (isStopped = true) });
+  const isOver = () => isStopped || Date.now() >= endMs + (responded.size < expected.size ? MAX_EXTENSION_MS : 0);
   let requests = 0;
   const client = async (): Promise<void> => {
     while (!isOver()) {

@@ -40,6 +40,9 @@ const TEXTS = [
 
 const OTHERS = [null, true, false, 0, -0, -1, 1.5, 2 ** 53, -1e308, [], {}, [[[[[]]]]]] as const;
 
+/** How long the JSON of a repeated list may get. Nested repetitions could otherwise exceed the longest string. */
+const MAX_REPEATED_LENGTH = 64 * 2 ** 20;
+
 /** Fields of all requests, so that some random objects have the right ones. */
 const FIELDS = [
   ...['labels', 'annotations', 'startsAt', 'endsAt', 'generatorURL', 'alertname', 'severity', 'matchers', 'name'],
@@ -89,7 +92,9 @@ export function mutated(value: unknown, random: Random): unknown {
   if (chance === 1) return hostileValue(random);
   if (Array.isArray(value)) {
     const items = value.map((item) => mutated(item, random));
-    return chance === 2 ? Array.from({ length: random.integer(0, 300) }, () => items).flat() : items;
+    if (chance !== 2) return items;
+    const length = Math.min(random.integer(0, 300), Math.ceil(MAX_REPEATED_LENGTH / JSON.stringify(items).length));
+    return Array.from({ length }, () => items).flat();
   }
   if (typeof value !== 'object' || value === null) return chance === 3 ? hostileText(random) : value;
   const entries = Object.entries(value).map(([key, item]) => [key, mutated(item, random)] as const);

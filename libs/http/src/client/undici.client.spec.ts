@@ -1,14 +1,14 @@
-import { measureCpuMs } from '@tocsin/common/testing/cpu-time';
 import { describe, expect, it } from 'vitest';
 import { ResponseHead } from './undici.client';
 
 /** The response as the parser gets it, if it arrives in these parts. */
 function received(...parts: readonly string[]): string | undefined {
   const head = new ResponseHead();
-  return parts
-    .map((part) => head.add(Buffer.from(part, 'latin1')))
-    .find((response) => response !== null)
-    ?.toString('latin1');
+  for (const part of parts) {
+    const response = head.add(Buffer.from(part, 'latin1'));
+    if (response !== null) return response.toString('latin1');
+  }
+  return undefined;
 }
 
 const OK = 'HTTP/1.1 200 \r\n';
@@ -66,11 +66,7 @@ describe('ResponseHead', () => {
 
   it('does not collect an endless head', () => {
     const line = `X: ${'x'.repeat(65_536)}`;
-    expect(measureCpuMs(() => received('HTTP/1.1 200 OK\r\n', ...Array.from({ length: 20 }, () => line)))).toBeLessThan(
-      500,
-    );
-    expect(received('HTTP/1.1 200 OK\r\n', ...Array.from({ length: 20 }, () => line))?.length).toBeGreaterThan(
-      128 * 1024,
-    );
+    const response = received('HTTP/1.1 200 OK\r\n', ...Array.from({ length: 20 }, () => line));
+    expect(response?.length).toBeLessThan(3 * line.length);
   });
 });

@@ -217,6 +217,11 @@ describe('buildWebhookMessage', () => {
     },
   );
 
+  it('stays valid JSON if the stored reason is corrupt', () => {
+    const reason = 'a"b' as Notification['reason'];
+    expect(JSON.parse(renderMessageText({ reason }))).toMatchObject({ notification_reason: reason });
+  });
+
   it('escapes the receiver as a regular expression', () => {
     expect(bodyOf([aNotifiedAlert()], 'team.x/(a)')['receiver']).toBe('team\\.x/\\(a\\)');
   });
