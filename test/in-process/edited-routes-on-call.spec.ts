@@ -18,6 +18,8 @@ const ROUTES = {
   original: '{ matchers: [team=db], receiver: db, group_by: [team] }',
   'another matcher': '{ matchers: [team=~"db|cache"], receiver: db, group_by: [team] }',
   'a finer group_by': '{ matchers: [team=db], receiver: db, group_by: [alertname] }',
+  'a route for b': '{ matchers: [alertname=b], receiver: db }, { matchers: [team=db], receiver: db, group_by: [team] }',
+  'another receiver for b': '{ matchers: [alertname=b] }, { matchers: [team=db], receiver: db, group_by: [team] }',
   'another receiver': '{ matchers: [team=db], receiver: rest }',
 };
 type RouteName = keyof typeof ROUTES;
@@ -156,6 +158,30 @@ describe.each(['reload', 'restart'] as const)('an edited route that keeps its re
     expect(messages.at(-1)).toBe('14m bob firing');
   });
 });
+
+describe.each(['reload', 'restart'] as const)(
+  'an alert that resolves while it is in another group after a %s',
+  (how) => {
+    describe.each<RouteName>(['a route for b', 'another receiver for b', 'a finer group_by'])('with %s', (route) => {
+      it.each(['before', 'after'])('runs all steps if it fires again %s the edit is undone', async (when) => {
+        const { notifier, messages, fire, edit } = await startEscalation(how);
+        await fire();
+        await notifier.pass(10 * MINUTE_MS);
+        await edit(route);
+        await notifier.resolve(['b'], DB);
+        // The resolved alert is deleted during this time.
+        await notifier.pass(60 * MINUTE_MS);
+        messages.length = 0;
+        if (when === 'after') await edit('original');
+        await notifier.fire(['b'], DB, DAY_MS);
+        if (when === 'before') await edit('original');
+        await notifier.pass(12 * MINUTE_MS);
+        expect([messages[0], messages.at(-1)].join()).toMatch(/^7\dm \w+ firing,8\dm bob firing$/);
+        expect(messages.join()).toMatch(/7\dm alice firing/);
+      });
+    });
+  },
+);
 
 describe('a route that comes back', () => {
   it('pages for an alert that has resolved and fired again, although its old group last saw it firing', async () => {

@@ -62,20 +62,23 @@ function selectAlertsForPerson(draft: NotificationDraft, flush: FlushState): Not
 }
 
 /**
- * Returns a contact method's record with the alerts that resolved while suppressed removed from its `firing` list.
- * Returns `record` itself if there are none.
+ * Returns a contact method's record without those alerts in its `firing` list whose end this group won't report: the
+ * ones that resolved while suppressed, and the ones that have left the group, as they can after a route edit. Returns
+ * `record` itself if there are none.
  *
- * No one is notified when a suppressed alert resolves. Removing the alert makes it count as new when it fires again, so
- * that the person is paged. It stays in `open`, so that a resolved notification can still be sent.
+ * Such an alert counts as new when it is back and firing, so that the person is paged. It stays in `open`, so that a
+ * resolved notification can still be sent.
  */
-export function dropAlertsResolvedWhileSuppressed(
+export function dropUntrackedAlerts(
   record: NotificationRecord,
   { integration, suppressed }: NotificationDraft,
+  members: readonly StoredAlert[],
 ): NotificationRecord {
   const { lastNotified } = record;
-  if (integration.isOwn || lastNotified === null || suppressed.suppressedResolved.length === 0) return record;
-  const ended = new Set(suppressed.suppressedResolved.map(({ fingerprint }) => fingerprint));
-  const firing = lastNotified.firing.filter((fingerprint) => !ended.has(fingerprint));
+  if (integration.isOwn || lastNotified === null) return record;
+  const tracked = new Set(members.map(({ fingerprint }) => fingerprint));
+  for (const { fingerprint } of suppressed.suppressedResolved) tracked.delete(fingerprint);
+  const firing = lastNotified.firing.filter((fingerprint) => tracked.has(fingerprint));
   if (firing.length === lastNotified.firing.length) return record;
   return { ...record, lastNotified: { ...lastNotified, firing, open: openFingerprints(lastNotified) } };
 }

@@ -30,7 +30,7 @@ import {
   type FlushStep,
 } from './flush';
 import { keepAwaitedAlerts } from './hold-after-import';
-import { dropAlertsResolvedWhileSuppressed, leaveOutSuppressed } from './leave-out-suppressed';
+import { dropUntrackedAlerts, leaveOutSuppressed } from './leave-out-suppressed';
 import { notifyOfAcknowledgements } from './notify-of-acknowledgements';
 import { notifyOfChanges, repeatNotification } from './notify-of-changes';
 import { dropUpdates } from './only-pages';
@@ -179,7 +179,7 @@ function applyDraft(
   const hadPending = record.pending !== null;
   const base = withoutPending(record, integration, context);
   if (verdict === 'none' || verdict === 'muted') {
-    return dropAlertsResolvedWhileSuppressed(hadPending ? { ...base, isCancelled: true } : record, draft);
+    return dropUntrackedAlerts(hadPending ? { ...base, isCancelled: true } : record, draft, context.members);
   }
   const sequence = nextSequence(record, nowMs);
   if (firing.length === 0 && !sendResolved && !integration.isRinging?.(record.lastNotified)) {
