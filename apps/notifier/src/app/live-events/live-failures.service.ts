@@ -5,10 +5,14 @@ import { ascending, clamp } from '@tocsin/common/order';
 import { Clock, resultWithin } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { ActiveConfig } from '../../config/active-config';
-import type { GroupRecords } from '../../on-call/carry-over/carry-over';
 import { DeliveryQueue } from '../../storage/notifications/due-queues';
 import { FailedNotificationIndex, NotificationLog } from '../../storage/notifications/notification-log';
-import { ESCALATION, type NotificationRecord, openFingerprints } from '../../storage/notifications/notification-record';
+import {
+  ESCALATION,
+  type GroupRecords,
+  type NotificationRecord,
+  openFingerprints,
+} from '../../storage/notifications/notification-record';
 
 /** The failed notifications that the web UI shows. */
 export interface LiveFailures {

@@ -4,12 +4,17 @@ import { Clock } from '@tocsin/common/time/clock';
 import type { Alert } from '@tocsin/labels/alert';
 import type { Arm } from '@tocsin/state/due-queue/due-queue';
 import { readFlushId } from '../../dispatch/groups';
-import type { GroupRecords } from '../../on-call/carry-over/carry-over';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
 import { batchWrites, MAX_BATCH_WRITES, planWrites, createSettleWrite } from '../../storage/alerts/plan-writes';
 import { reopenAlerts } from '../../storage/alerts/reopen-alerts';
 import type { RecordChange } from '../../storage/notifications/notification-log';
-import { isStillDue, NO_RECORD, openFingerprints } from '../../storage/notifications/notification-record';
+import {
+  type GroupRecords,
+  isStillDue,
+  NO_RECORD,
+  openFingerprints,
+} from '../../storage/notifications/notification-record';
+import { planExpiry } from '../../storage/notifications/record-expiry';
 import { RowMerge } from '../../storage/shared-rows/merge-rows.task';
 import { type LocalState, resumeTimeout } from './local-state.store';
 import { cancelIfOutdated, mergeRecords } from './merge-records';
@@ -104,9 +109,11 @@ export class MergeBackService {
    */
   private async expireRecords(groupIds: readonly string[]): Promise<void> {
     const { recordsKeptMs, has } = this.groups.read();
-    const expiresAtMs = this.clock.nowMs() + recordsKeptMs;
+    const nowMs = this.clock.nowMs();
+    const plan = (id: string) =>
+      planExpiry(id, this.replica.groups().get(id) ?? new Map(), nowMs + recordsKeptMs, nowMs);
     const ended = groupIds.filter((groupId) => !has(groupId));
-    await this.shared.records.expire(ended.map((groupId) => ({ groupId, expiresAtMs })));
+    await this.shared.records.expire(ended.map(plan));
   }
 
   /** Merges each alert as if it had been received at the time of its last change. Returns the number of writes. */

@@ -83,7 +83,8 @@ describe('NotificationReplica', () => {
     replica.put(notified('exists', 1));
     replica.put(notified('old', 1));
     replica.put(notified('recent', 10));
-    replica.prune((id) => id === 'exists', 5);
+    // These records list a firing alert, so they are needed for 15 more minutes.
+    replica.prune((id) => id === 'exists', 15 * 60_000 + 5);
     expect([...replica.groups().keys()]).toEqual(['exists', 'recent']);
   });
 

@@ -1,6 +1,5 @@
 import { Injectable } from '@nestjs/common';
 import { getOrAdd } from '@tocsin/common/collections';
-import type { GroupRecords } from '../../on-call/carry-over/carry-over';
 import { isLater } from '../../storage/notifications/combine-notifications';
 import type {
   FailedNotificationIndex,
@@ -11,12 +10,13 @@ import type {
   RecordWriteResult,
 } from '../../storage/notifications/notification-log';
 import {
+  type GroupRecords,
   isUnreadable,
   LOST_RECORD,
   NO_RECORD,
   type NotificationRecord,
 } from '../../storage/notifications/notification-record';
-import { canDropEarly } from '../../storage/notifications/record-expiry';
+import { canDropEarly, getEarliestExpiryMs } from '../../storage/notifications/record-expiry';
 import { withoutPending } from './merge-records';
 
 /** The notification log entry for one alert group and one integration. */
@@ -65,13 +65,13 @@ export class NotificationReplica {
     return this.pending.has(groupId);
   }
 
-  /** Removes groups that no longer exist and were last notified before `beforeMs`. */
+  /** Removes groups that no longer exist, and whose records were last needed before `beforeMs`. */
   prune(isGroup: (groupId: string) => boolean, beforeMs: number): void {
     for (const groupId of this.pending.keys()) if (!isGroup(groupId)) this.pending.delete(groupId);
     for (const [groupId, records] of this.byGroup) {
       if (isGroup(groupId)) continue;
       const lastMs = Math.max(...[...records.values()].map(({ lastNotified }) => lastNotified?.atMs ?? 0));
-      if (lastMs < beforeMs) this.byGroup.delete(groupId);
+      if (getEarliestExpiryMs(lastMs, records) < beforeMs) this.byGroup.delete(groupId);
     }
   }
 

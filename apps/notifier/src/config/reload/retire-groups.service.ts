@@ -4,10 +4,10 @@ import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { toLinePartition } from '../../dispatch/delivery/phone-line.task';
 import type { GroupRef } from '../../dispatch/groups';
-import type { GroupRecords } from '../../on-call/carry-over/carry-over';
 import { DeliveryQueue, FlushQueue } from '../../storage/notifications/due-queues';
 import { NotificationLog, type RecordChange } from '../../storage/notifications/notification-log';
 import {
+  type GroupRecords,
   nextSequence,
   type NotificationRecord,
   openFingerprints,

@@ -1,8 +1,11 @@
 import { isResolved } from '@tocsin/labels/alert';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
-import { ESCALATION, isHistoryLost, type NotificationRecord } from '../../storage/notifications/notification-record';
-
-type RecordsByIntegration = ReadonlyMap<string, NotificationRecord>;
+import {
+  ESCALATION,
+  type GroupRecords,
+  isHistoryLost,
+  type NotificationRecord,
+} from '../../storage/notifications/notification-record';
 
 /**
  * Returns a group's records, in which each receiver whose record was unreadable is assumed to have an open incident for
@@ -10,10 +13,10 @@ type RecordsByIntegration = ReadonlyMap<string, NotificationRecord>;
  * new. The receiver is also assumed to know of the alerts that timed out with no data, if their list could be saved.
  */
 export function assumeOpenIfHistoryLost(
-  records: RecordsByIntegration,
+  records: GroupRecords,
   members: readonly StoredAlert[],
   nowMs: number,
-): RecordsByIntegration {
+): GroupRecords {
   let changed: Map<string, NotificationRecord> | null = null;
   for (const [integration, record] of records) {
     if (!isHistoryLost(record) || integration === ESCALATION) continue;

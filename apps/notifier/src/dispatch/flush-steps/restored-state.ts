@@ -3,9 +3,11 @@
 // See ADR 35.
 import { isResolved } from '@tocsin/labels/alert';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
-import { type NotificationRecord, openFingerprints } from '../../storage/notifications/notification-record';
-
-type RecordsByIntegration = ReadonlyMap<string, NotificationRecord>;
+import {
+  type GroupRecords,
+  type NotificationRecord,
+  openFingerprints,
+} from '../../storage/notifications/notification-record';
 
 /**
  * How long senders have after a start to report that an alert is firing again, ms. Prometheus repeats its alerts every
@@ -33,10 +35,7 @@ export function isResolvedOnlyInBackup(alert: StoredAlert, startedAtMs: number, 
  * `firing` lists, so that those alerts are sent as new. After the backup, the receiver may have been told that they had
  * resolved.
  */
-export function dropAlertsRefiredSinceBackup(
-  records: RecordsByIntegration,
-  members: readonly StoredAlert[],
-): RecordsByIntegration {
+export function dropAlertsRefiredSinceBackup(records: GroupRecords, members: readonly StoredAlert[]): GroupRecords {
   let changed: Map<string, NotificationRecord> | null = null;
   for (const [integration, record] of records) {
     const { lastNotified } = record;

@@ -6,11 +6,7 @@ import { AlertStore, type AlertWrite } from '../../storage/alerts/alert-store';
 import { batchWrites, createSettleWrite } from '../../storage/alerts/plan-writes';
 import { FlushQueue } from '../../storage/notifications/due-queues';
 import { NotificationLog, type RecordWrite } from '../../storage/notifications/notification-log';
-import {
-  getEarliestExpiryMs,
-  getLatestRecordExpiryMs,
-  getRecordExpiryMs,
-} from '../../storage/notifications/record-expiry';
+import { getLatestRecordExpiryMs, getRecordExpiryMs, planExpiry } from '../../storage/notifications/record-expiry';
 import { ActiveDispatch } from '../active-dispatch';
 import { getCallDueMs, getDeliveryDueMs, getFloodPlace } from '../delivery/delivery-order';
 import type { FlushContext } from '../flush-steps/flush';
@@ -88,8 +84,7 @@ export class FlushStateService {
       for (const alert of decision.settled) settled.push(createSettleWrite(alert, group.id));
       if (!decision.isEmpty) continue;
       completions.push({ claim, unchanged: null, changed: flush.next.changed });
-      const earliestMs = getEarliestExpiryMs(nowMs, context.records.values());
-      expiring.push({ groupId: group.id, expiresAtMs: Math.max(getRecordExpiryMs(nowMs, group.route), earliestMs) });
+      expiring.push(planExpiry(group.id, context.records, getRecordExpiryMs(nowMs, group.route), nowMs));
     }
     for (const writes of batchWrites(settled)) await alertStore.commit({ writes, arms: [] });
     if (expiring.length > 0) await records.expire(expiring);
@@ -100,10 +95,10 @@ export class FlushStateService {
    * Sets an expiry time on the notification log records of empty groups. The notifier that removed a group's last alert
    * normally does this, but it may have crashed first.
    */
-  async expireRecords(groupIds: readonly string[], nowMs: number): Promise<void> {
-    if (groupIds.length === 0) return;
-    const expiresAtMs = getLatestRecordExpiryMs(nowMs, this.active.config.routes.byId.values());
-    await this.records.expire(groupIds.map((groupId) => ({ groupId, expiresAtMs })));
+  async expireRecords(entries: readonly DueEntry[], nowMs: number): Promise<void> {
+    if (entries.length === 0) return;
+    const usualMs = getLatestRecordExpiryMs(nowMs, this.active.config.routes.byId.values());
+    await this.records.expire(entries.map(({ claim, records }) => planExpiry(claim.id, records, usualMs, nowMs)));
   }
 }
 

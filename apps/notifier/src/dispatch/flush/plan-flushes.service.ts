@@ -27,8 +27,8 @@ export interface FlushPlan {
   readonly completions: readonly Completion[];
   /** The due times to set: those of early flushes, and of regular flushes that are brought forward. */
   readonly arms: readonly Arm[];
-  /** Ids of groups without alerts. */
-  readonly emptyGroups: readonly string[];
+  /** The entries of groups without alerts. */
+  readonly emptyGroups: readonly DueEntry[];
 }
 
 /** How long to wait before retrying a group that can't be flushed now. */
@@ -58,13 +58,13 @@ export class PlanFlushesService {
     const flushes: GroupFlush[] = [];
     const completions: Completion[] = [];
     const arms: Arm[] = [];
-    const emptyGroups: string[] = [];
+    const emptyGroups: DueEntry[] = [];
     for (const entry of entries) {
       const { claim, flushId, records } = entry;
       const group = active.groups.group(flushId.groupId);
       if (claim.partition !== partition || group === undefined) {
         completions.push(skip(claim, partition, nowMs));
-        if (claim.partition === partition && flushId.kind === 'regular') emptyGroups.push(flushId.groupId);
+        if (claim.partition === partition && flushId.kind === 'regular') emptyGroups.push(entry);
         continue;
       }
       const atMs = getFlushTimeMs(records, nowMs);

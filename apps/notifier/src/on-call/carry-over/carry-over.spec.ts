@@ -3,8 +3,13 @@ import { anIntegration } from '../../app/testing/a-config';
 import type { GroupRef } from '../../dispatch/groups';
 import { IntegrationRegistry } from '../../receivers/configured.integration';
 import type { Page } from '../../storage/notifications/escalation';
-import { ESCALATION, NO_RECORD, type NotificationRecord } from '../../storage/notifications/notification-record';
-import { carryOverRecords, type GroupRecords } from './carry-over';
+import {
+  ESCALATION,
+  type GroupRecords,
+  NO_RECORD,
+  type NotificationRecord,
+} from '../../storage/notifications/notification-record';
+import { carryOverRecords } from './carry-over';
 
 const alice = anIntegration({ receiver: 'alice' });
 const registry = new IntegrationRegistry([alice]);

@@ -10,6 +10,7 @@ import type { RecordChange } from '../../storage/notifications/notification-log'
 import {
   type DeliveredNotification,
   ESCALATION,
+  type GroupRecords,
   isNotifiedAsFiring,
   NO_RECORD,
   type NotificationRecord,
@@ -52,9 +53,6 @@ export function findMoves(
     return { target, alertsBySource, isNewGroup: previous.group(target.id) === undefined };
   });
 }
-
-/** A group's notification log records, which hold what each integration was last sent, by integration key. */
-export type GroupRecords = ReadonlyMap<string, NotificationRecord>;
 
 /** A group that alerts come from. */
 interface Source {

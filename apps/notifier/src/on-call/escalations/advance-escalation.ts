@@ -1,7 +1,7 @@
 import { findMax } from '@tocsin/common/collections';
 import { ProgressCheck } from '@tocsin/common/time/progress';
 import { isImplausiblyInFuture } from '@tocsin/common/time/set-back';
-import type { Escalation, Page, PageOutcome } from '../../storage/notifications/escalation';
+import { type Escalation, MAX_PAUSE_MS, type Page, type PageOutcome } from '../../storage/notifications/escalation';
 import type { Reassignment } from '../acknowledgements/reassignment';
 import type { ResolvedStep } from '../policies/escalation-policy';
 
@@ -76,9 +76,6 @@ export const PAGE_DELIVERY_TIMEOUT_MS = MINUTE_MS;
 
 /** How long to wait before the steps start again if everyone in the last step is unreachable. */
 const RESTART_WAIT_MS = 10 * MINUTE_MS;
-
-/** An escalation ends when no alert has been open for this long. */
-const MAX_PAUSE_MS = 15 * MINUTE_MS;
 
 /** Decides who is paged now. The comments in this file cite the rules in `docs/reference/oncall-yml.md` by number. */
 export function advanceEscalation(stored: Escalation | null, now: EscalationInput): AdvancedEscalation {

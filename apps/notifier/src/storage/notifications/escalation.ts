@@ -50,3 +50,6 @@ export interface Page {
 
 /** The result of a page: `accepted` if any contact method accepted it, and `failed` if all of them failed. */
 export type PageOutcome = { readonly kind: 'accepted' } | { readonly kind: 'failed'; readonly error: string };
+
+/** An escalation ends when no alert has been open for this long. */
+export const MAX_PAUSE_MS = 15 * 60_000;

@@ -1,5 +1,6 @@
 // Decides how long the notification records of an empty group are kept.
-import { type NotificationRecord, openFingerprints } from './notification-record';
+import { MAX_PAUSE_MS } from './escalation';
+import { ESCALATION, type GroupRecords, openFingerprints } from './notification-record';
 
 /**
  * Returns when the records of an empty group may be deleted. Until then, they prevent a duplicate notification if the
@@ -26,12 +27,19 @@ const RESOLVED_RESEND_MS = 15 * 60_000;
  *
  * If alerts resolved while they were suppressed, the receiver still has them as firing. The record must remember that
  * while Prometheus sends them again; otherwise the resolved notification would be lost.
+ *
+ * An escalation must outlast its pause; otherwise a flapping alert would never get beyond the first step.
  */
-export function getEarliestExpiryMs(nowMs: number, records: Iterable<NotificationRecord>): number {
-  const notifications = [...records].flatMap(({ lastNotified }) => lastNotified ?? []);
+export function getEarliestExpiryMs(nowMs: number, records: GroupRecords): number {
+  const notifications = [...records.values()].flatMap(({ lastNotified }) => lastNotified ?? []);
   if (notifications.some(({ withoutData, acknowledged }) => withoutData && acknowledged)) return nowMs + LEFT_OPEN_MS;
   if (notifications.some(({ firing }) => firing.length > 0)) return nowMs + RESOLVED_RESEND_MS;
-  return nowMs;
+  return records.has(ESCALATION) ? nowMs + MAX_PAUSE_MS : nowMs;
+}
+
+/** Returns an entry for `NotificationLog.expire`. The records expire at `usualMs`, unless they must be kept longer. */
+export function planExpiry(groupId: string, records: GroupRecords, usualMs: number, nowMs: number) {
+  return { groupId, expiresAtMs: Math.max(usualMs, getEarliestExpiryMs(nowMs, records)) };
 }
 
 /** The heap limit divided by this is how many empty groups keep their records, which take 1 to 2 kB per integration. */
@@ -43,11 +51,11 @@ export function getMaxEmptyGroups(heapLimitBytes: number): number {
 }
 
 /** Returns whether an empty group's records may be dropped before they expire, because nothing in them is still open. */
-export function canDropEarly(recordsByIntegration: ReadonlyMap<string, NotificationRecord>): boolean {
+export function canDropEarly(recordsByIntegration: GroupRecords): boolean {
   const records = [...recordsByIntegration.values()];
   const isDelivered = records.every(({ pending, lastFailed }) => pending === null && lastFailed === null);
   const hasOpenAlerts = records.some(({ lastNotified }) => openFingerprints(lastNotified).length > 0);
-  return isDelivered && !hasOpenAlerts && getEarliestExpiryMs(0, records) === 0;
+  return isDelivered && !hasOpenAlerts && getEarliestExpiryMs(0, recordsByIntegration) < LEFT_OPEN_MS;
 }
 
 /** Returns the latest `getRecordExpiryMs` of all routes, for a group whose route is unknown. */

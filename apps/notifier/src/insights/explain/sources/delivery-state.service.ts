@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { ActiveConfig } from '../../../config/active-config';
 import { DeliveryGates } from '../../../dispatch/delivery/delivery-gates.service';
 import type { GroupRef } from '../../../dispatch/groups';
-import type { GroupRecords } from '../../../on-call/carry-over/carry-over';
+import type { GroupRecords } from '../../../storage/notifications/notification-record';
 import { ReportedEnds } from '../../../storage/alerts/reported-ends';
 import { DeliveryQueue, FlushQueue } from '../../../storage/notifications/due-queues';
 import { findImportHold, ImportHoldStore } from '../../../storage/notifications/import-hold';
