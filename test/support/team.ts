@@ -1,7 +1,7 @@
 import { appendFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { HttpPeer, type ReceivedRequest } from '@tocsin/http/testing/http-peer';
-import type { NtfyMessage } from '@tocsin/notifier/receivers/integrations/ntfy/ntfy.integration';
+import { HttpPeer } from '@tocsin/http/testing/http-peer';
+import { NtfyServer, type PushedMessage } from './ntfy-server';
 import { type ProcessOptions, RunningProcess } from './process';
 import { Started } from './started';
 import { TempDirectory } from './temp-directory';
@@ -72,17 +72,20 @@ export class Terminal {
  */
 export class Receivers {
   private readonly expected: string[] = [];
-  private readonly repeatable: string[] = [];
+  private repeatable: readonly string[] = [];
 
   private constructor(
     readonly webhook: WebhookSink,
-    readonly ntfy: HttpPeer,
+    readonly ntfy: NtfyServer,
     readonly twilio: HttpPeer,
+    private readonly topics: readonly string[],
   ) {}
 
-  static async start(): Promise<Receivers> {
-    const startService = () => HttpPeer.start((_, response) => response.end('{}'));
-    return new Receivers(await WebhookSink.start(), await startService(), await startService());
+  /** Starts the servers. `topics` are the ntfy topics to which the team subscribes. */
+  static async start(topics: readonly string[]): Promise<Receivers> {
+    const ntfy = await NtfyServer.start();
+    const twilio = await HttpPeer.start((_, response) => response.end('{}'));
+    return new Receivers(await WebhookSink.start(), ntfy, twilio, topics);
   }
 
   /**
@@ -91,16 +94,24 @@ export class Receivers {
    */
   async expect(...lines: string[]): Promise<void> {
     this.expected.push(...lines);
-    const listMissing = () => subtract(this.expected, this.list());
-    const listUnexpected = () => subtract(this.list(), [...this.expected, ...this.repeatable]);
-    const isDecided = () => listMissing().length === 0 || listUnexpected().length > 0;
+    let arrived: string[] = [];
+    const listMissing = () => subtract(this.expected, arrived);
+    const listUnexpected = () => subtract(arrived, [...this.expected, ...this.repeatable]);
+    const isDecided = async () => {
+      arrived = await this.list();
+      return listMissing().length === 0 || listUnexpected().length > 0;
+    };
     await waitFor(() => `these notifications:\n${listMissing().join('\n')}`, isDecided, PATIENCE);
     if (listUnexpected().length > 0) throw new Error(`unexpected notifications:\n${listUnexpected().join('\n')}`);
   }
 
-  /** Lets each of these notifications arrive once more, at any time. */
-  allowRepeat(...lines: string[]): void {
-    this.repeatable.push(...lines);
+  /** Lets each of these notifications arrive a second time, but only while `step` runs. */
+  async allowRepeats(lines: readonly string[], step: () => Promise<void>): Promise<void> {
+    this.repeatable = lines;
+    await step();
+    const surplus = subtract(await this.list(), this.expected);
+    this.expected.push(...lines.filter((line) => surplus.includes(line)));
+    this.repeatable = [];
   }
 
   /** Returns the URL to which Twilio would post a key that is pressed during the latest call. */
@@ -113,20 +124,20 @@ export class Receivers {
     await Promise.all([this.webhook.stop(), this.ntfy.stop(), this.twilio.stop()]);
   }
 
-  private list(): string[] {
+  private async list(): Promise<string[]> {
+    const pushes = await this.ntfy.listMessages(...this.topics);
     return [
       ...this.webhook.arrivals.map((arrival) => {
         const { receiver, groupLabels } = arrival.body;
         return `${receiver}: ${gist(arrival)} ${groupLabels['instance'] ?? ''}`.trimEnd();
       }),
-      ...this.ntfy.requests.map(describePush),
+      ...pushes.map(describePush),
       ...this.twilio.requests.map(({ body }) => `call ${new URLSearchParams(body).get('To')}`),
     ];
   }
 }
 
-function describePush({ body }: ReceivedRequest): string {
-  const { topic, priority = 3, title = '' } = JSON.parse(body) as NtfyMessage;
+function describePush({ topic, priority = 3, title = '' }: PushedMessage): string {
   const subject = /^\[.*?\] \w+/.exec(title)?.[0] ?? title;
   return `ntfy ${topic}, ${priority > 3 ? 'page' : 'update'}: ${subject}`;
 }

@@ -1,9 +1,11 @@
 // One team follows one guide after another, with the guides' commands. Only addresses and intervals differ. If this
 // test fails because a guide no longer hands over to the next, fix the product or the guide.
 import { freePort } from '@tocsin/common/testing/free-port';
+import { DAY_MS } from '@tocsin/common/time/units';
 import { RedisServer } from '@tocsin/state/testing/redis-server';
 import { afterAll, expect, it } from 'vitest';
 import { Exporter } from '../../support/exporter';
+import { MISSING_NTFY } from '../../support/ntfy-server';
 import type { RunningProcess } from '../../support/process';
 import { Started } from '../../support/started';
 import { Receivers, Terminal } from '../../support/team';
@@ -32,13 +34,16 @@ groups:
       - { alert: DatabaseDown, expr: database_up == 0, labels: { severity: critical } }
 `;
 
+const inDays = (days: number) => new Date(Date.now() + days * DAY_MS).toISOString();
+
+/** Alice has the current week, and Dave the next. */
 const ON_CALL = `
 people:
   alice: { contacts: [{ ntfy: alice }, { phone: '${PHONES.alice}', after: 5s }] }
   carol: { contacts: [{ ntfy: carol }] }
   dave: { contacts: [{ ntfy: dave }, { phone: '${PHONES.dave}', after: 5s }] }
 schedules:
-  primary: { location: Europe/Berlin, rotations: [{ people: [alice] }] }
+  primary: { location: Europe/Berlin, rotations: [{ people: [alice, dave], start: ${inDays(-1).slice(0, 10)} 09:00 }] }
 escalation_policies:
   db: { steps: [{ notify: [schedule: primary] }, { after: 30m, notify: [person: carol] }] }
 `;
@@ -52,7 +57,9 @@ silences:
 const started = new Started();
 afterAll(() => started.stopAll());
 
-it("a team's receivers get what the guides promise in its first weeks", { timeout: 1_800_000 }, async () => {
+const options = { timeout: 1_800_000, skip: MISSING_NTFY !== '' };
+
+it(`a team's receivers get what the guides promise in its first weeks${MISSING_NTFY}`, options, async () => {
   const team = await Team.start();
 
   await team.runPrometheusAndAlertmanager();
@@ -91,7 +98,7 @@ class Team {
     return new Team(
       await started.add(RedisServer.start(['requirepass PASSWORD', 'appendonly yes', 'maxmemory-policy noeviction'])),
       await started.add(Exporter.start()),
-      await started.add(Receivers.start()),
+      await started.add(Receivers.start(['alice', 'carol', 'dave'])),
       await started.add(new Terminal()),
       {
         prometheus: await pickAddress(),
@@ -249,8 +256,7 @@ remote_write:
     // This request is what Forget sends in the web UI.
     const status = await terminal.runUntil('tocsin status', /\(prometheus\) +late/, 1);
     const sender = encodeURIComponent(/^(.+\(prometheus\)) +late/m.exec(status)?.[1] ?? '');
-    const headers = { authorization: `Bearer ${(await terminal.run('cat ops.token')).trim()}` };
-    await fetch(`${this.url('notifier1')}/api/tocsin/v1/senders/${sender}`, { method: 'DELETE', headers });
+    await this.request('DELETE', `/api/tocsin/v1/senders/${sender}`);
     await this.checkStatus();
   }
 
@@ -263,7 +269,7 @@ remote_write:
       'alertmanager.yml',
       `
 global:
-  ntfy_api_url: ${receivers.ntfy.origin()}
+  ntfy_api_url: ${receivers.ntfy.url}
   twilio_api_url: ${receivers.twilio.origin()}
   twilio_account_sid: AC00000000000000000000000000000000
   twilio_auth_token_file: twilio-token
@@ -296,6 +302,7 @@ global:
       `call ${PHONES.alice}`,
     ];
     await receivers.expect(...firstWave, ...firstPages);
+    await this.waitForDeliveries();
 
     // The chat stalls, so that the notifier dies while notifications are being sent. Those may arrive twice.
     const stall = Promise.withResolvers<void>();
@@ -304,9 +311,11 @@ global:
     await waitFor('the second wave', () => receivers.webhook.arrivals.some(({ status }) => status === null));
     await this.servers.get('notifier1')?.kill();
     stall.resolve();
-    receivers.allowRepeat(...firstWave, ...firstPages, ...secondWave);
     terminal.env['TOCSIN_NOTIFIER_URL'] = this.url('notifier2');
-    await receivers.expect(...secondWave);
+    await receivers.allowRepeats(secondWave, async () => {
+      await receivers.expect(...secondWave);
+      await this.waitForDeliveries();
+    });
 
     redis.signal('SIGTERM');
     const thirdWave = this.setLoad('c', 8);
@@ -314,9 +323,14 @@ global:
     await redis.restart();
     await receivers.expect(...thirdWave);
 
-    expect(await terminal.run('tocsin override add primary --person=dave --until=12h')).toContain(
-      'dave instead of alice',
-    );
+    // This request is what Swap sends in the web UI.
+    const given = { schedule: 'primary', person: 'dave', insteadOf: 'alice', until: inDays(1), by: 'alice' };
+    await this.request('POST', '/api/tocsin/v1/overrides', {
+      ...given,
+      inReturn: { from: inDays(8), until: inDays(9) },
+    });
+    const overrides = await terminal.run('tocsin override query');
+    expect(overrides.match(/\w+ instead of \w+/g)?.sort()).toEqual(['alice instead of dave', 'dave instead of alice']);
     await receivers.expect(
       'ntfy dave, update: On call for primary',
       'ntfy dave, page: [FIRING:1] DatabaseDown',
@@ -395,6 +409,24 @@ global:
     const hosts = Array.from({ length: HOSTS_PER_WAVE }, (_, at) => `${wave}${at}`);
     hosts.forEach((host, at) => this.metrics.set(`load{instance="${host}",rack="${at === 0 ? 'r7' : 'r1'}"}`, load));
     return hosts.slice(1).map((host) => `chat: ${load > 0 ? 'firing' : 'resolved'} HighLoad ${host}`);
+  }
+
+  /** Sends an API request as `ops` to the notifier that the terminal uses, and returns the body of the response. */
+  private async request(method: string, path: string, body?: object): Promise<string> {
+    const authorization = `Bearer ${(await this.terminal.run('cat ops.token')).trim()}`;
+    const headers = { authorization, ...(body && { 'content-type': 'application/json' }) };
+    const url = `${this.terminal.env['TOCSIN_NOTIFIER_URL']}${path}`;
+    const response = await fetch(url, { method, headers, body: body ? JSON.stringify(body) : null });
+    const text = await response.text();
+    expect(response.ok, text).toBe(true);
+    return text;
+  }
+
+  /** Waits until all deliveries are recorded, so that a crash can't repeat them. */
+  private async waitForDeliveries(): Promise<void> {
+    const isEmpty = async () =>
+      /^tocsin_due_queue_depth\{queue="deliveries"\} 0$/m.test(await this.request('GET', '/metrics'));
+    await waitFor('the deliveries to be recorded', isEmpty, { limitMs: 60_000, everyMs: 250 });
   }
 
   private async checkStatus(): Promise<void> {

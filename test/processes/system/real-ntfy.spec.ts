@@ -1,59 +1,24 @@
-import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { freePort } from '@tocsin/common/testing/free-port';
 import { afterAll, describe, expect, it } from 'vitest';
 import { postAlerts } from '../../support/alertmanager-api';
 import { anAlert, toResolved } from '../../support/alerts';
-import { missingPrograms } from '../../support/missing-programs';
-import { RunningProcess } from '../../support/process';
+import { MISSING_NTFY, NtfyServer } from '../../support/ntfy-server';
 import { Started } from '../../support/started';
 import { TempDirectory } from '../../support/temp-directory';
 import { startNotifier } from '../../support/tocsin';
 import { waitFor } from '../../support/wait-for';
 
-const CACHE = fileURLToPath(new URL('../../../node_modules/.cache/tocsin-ntfy', import.meta.url));
-const isOnPath = spawnSync('ntfy', ['--help']).error === undefined;
-const missing = isOnPath ? '' : missingPrograms('micromamba');
-
 const started = new Started();
 afterAll(() => started.stopAll());
 
-/** Returns the command for ntfy. Unless it is on the PATH, the first call downloads it from conda-forge. */
-function provideNtfy(): string {
-  if (isOnPath) return 'ntfy';
-  const program = join(CACHE, 'bin', 'ntfy');
-  const create = ['create', '--yes', '--quiet', '--prefix', CACHE, '--channel', 'conda-forge', 'ntfy'];
-  if (!existsSync(program)) execFileSync('micromamba', create, { stdio: 'inherit' });
-  return program;
-}
-
-/** A message as ntfy's server hands it to the apps. */
-interface Message {
-  readonly sequence_id: string;
-  readonly title: string;
-  readonly priority: number;
-  readonly actions?: readonly { readonly label: string; readonly url: string }[];
-}
-
-describe.skipIf(missing !== '')(`a real ntfy server${missing}`, () => {
+describe.skipIf(MISSING_NTFY !== '')(`a real ntfy server${MISSING_NTFY}`, () => {
   it('gets a page whose button acknowledges, and updates that replace it', { timeout: 300_000 }, async () => {
     const directory = await started.add(new TempDirectory());
-    const [ntfyPort, port] = [await freePort(), await freePort()];
-    const ntfyUrl = `http://127.0.0.1:${ntfyPort}`;
-    const args = ['serve', `--listen-http=127.0.0.1:${ntfyPort}`, '--visitor-request-limit-burst=100000'];
-    const server = await RunningProcess.spawn({ command: provideNtfy(), args, cwd: directory.path });
-    await started.add({ stop: async () => void (await server.kill()) });
-    await waitFor('ntfy to start', () =>
-      fetch(`${ntfyUrl}/v1/health`).then(
-        ({ ok }) => ok,
-        () => false,
-      ),
-    );
+    const ntfy = await started.add(NtfyServer.start());
+    const port = await freePort();
 
     const config = `
-global: { ntfy_api_url: "${ntfyUrl}" }
+global: { ntfy_api_url: "${ntfy.url}" }
 route: { receiver: db, group_wait: 0s, group_interval: 1s }
 receivers: [{ name: db }]
 `;
@@ -67,10 +32,7 @@ escalation_policies: { db: { steps: [{ notify: [person: alice] }] } }
       `--web.external-url=http://127.0.0.1:${port}`,
     ];
     const notifier = await started.add(startNotifier({ config, flags }));
-    const listMessages = async (): Promise<Message[]> => {
-      const lines = (await (await fetch(`${ntfyUrl}/alice/json?poll=1`)).text()).split('\n').filter(Boolean);
-      return lines.map((line) => JSON.parse(line) as Message);
-    };
+    const listMessages = () => ntfy.listMessages('alice');
     const waitForMessages = (count: number) =>
       waitFor(`${count} messages`, async () => (await listMessages()).length >= count);
 
