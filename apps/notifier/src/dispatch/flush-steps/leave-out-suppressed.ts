@@ -80,5 +80,7 @@ export function dropUntrackedAlerts(
   for (const { fingerprint } of suppressed.suppressedResolved) tracked.delete(fingerprint);
   const firing = lastNotified.firing.filter((fingerprint) => tracked.has(fingerprint));
   if (firing.length === lastNotified.firing.length) return record;
-  return { ...record, lastNotified: { ...lastNotified, firing, open: openFingerprints(lastNotified) } };
+  // A later time makes this version replace the in-memory copies, which are used if Redis fails.
+  const atMs = lastNotified.atMs + 1;
+  return { ...record, lastNotified: { ...lastNotified, atMs, firing, open: openFingerprints(lastNotified) } };
 }

@@ -110,6 +110,15 @@ describe('decideFlush', () => {
     expect(decision).toMatchObject({ verdicts: ['not acknowledged'] });
   });
 
+  it("drops an alert that has left the group from a person's record, with a time that replaces older copies", () => {
+    const alice = integration({ key: 'alice/webhook/0', receiver: 'alice', isOwn: false });
+    const before = listNotifiedAlerts('a', 'b');
+    const { changes } = decide([stored('a')], null, { integrations: [alice], records: new Map([[alice.key, before]]) });
+    const after = changes[0]?.record.lastNotified;
+    expect(after).toMatchObject({ firing: ['a'], open: ['a', 'b'] });
+    expect(after?.atMs).toBeGreaterThan(before.lastNotified!.atMs);
+  });
+
   it('lets whichever delivery finishes last remove a resolved group, even one to a person', () => {
     const alice = integration({ key: 'alice/webhook/0', receiver: 'alice', isOwn: false });
     const { changes } = decide([resolved('a'), resolved('b')], null, {
