@@ -13,7 +13,7 @@ const started = new Started();
 afterEach(() => started.stopAll());
 
 const toConfig = (url: string) => `
-route: { receiver: db, group_wait: 0s, group_interval: 1m }
+route: { receiver: db, group_wait: 500ms, group_interval: 1m }
 receivers: [{ name: db }, { name: pager, webhook_configs: [{ url: "${url}", max_alerts: 1 }] }]
 `;
 
