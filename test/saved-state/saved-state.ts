@@ -28,7 +28,7 @@ const FOLDER = 'test/saved-state';
 const ADDED_FIELDS: ReadonlySet<string> = new Set([]);
 
 /** Names of optional fields that all versions write, and that the recorded states happen to lack. */
-const RARE_FIELDS: ReadonlySet<string> = new Set(['muted', 'returnsAtMs']);
+const RARE_FIELDS: ReadonlySet<string> = new Set(['muted', 'returnsAtMs', 'suppression']);
 
 /** The paths of the files that a state was recorded with. */
 interface ConfigFiles {

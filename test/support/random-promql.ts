@@ -36,6 +36,9 @@ const OVER_TIME = ['sum', 'avg', 'min', 'max', 'count', 'last', 'present', 'stdd
 const OF_COUNTERS = ['rate', 'increase', 'irate', 'resets'] as const;
 const OF_GAUGES = ['delta', 'idelta', 'deriv', 'changes'] as const;
 
+/** Removes infinities. At an exact rank, the quantiles of Prometheus 2 multiply them by 0, which gives NaN. */
+const finite = (vector: string): string => `clamp(${vector}, -1e300, 1e300)`;
+
 /** Makes expressions for instant vectors that have the same result in Prometheus 2.42, Debian's version, and in
  *  Prometheus 3. The older one has no `atan2` with scalars, stops evaluating `timestamp` and `predict_linear` with `@`,
  *  and computes the deviation of a single NaN as 0. `endMs`: the time of the last sample. */
@@ -100,15 +103,17 @@ export class RandomPromql {
 
   private overRange(depth: number): string {
     const [isCounter, isSubquery] = [this.random.integer(0, 1) === 1, this.random.integer(0, 3) === 0];
+    const inner = isSubquery ? this.vector(depth - 1) : '';
     const range = isSubquery
-      ? `(${this.vector(depth - 1)})[${this.range()}:${this.random.pick(['', '20s', '1m'])}]`
+      ? `(${inner})[${this.range()}:${this.random.pick(['', '20s', '1m'])}]`
       : `${this.selector(this.random.pick(isCounter ? COUNTERS : GAUGES))}[${this.range()}]${this.modifiers()}`;
+    const finiteRange = isSubquery ? range.replace(inner, finite) : range;
     const special = isCounter && !isSubquery ? OF_COUNTERS : OF_GAUGES;
     const name = this.random.pick([...special, ...OVER_TIME.map((one) => `${one}_over_time`)]);
     return this.random.pick([
       () => `${name}(${range})`,
       () => `${name}(${range})`,
-      () => `quantile_over_time(${this.random.pick(['0.1', '0.5', '1'])}, ${range})`,
+      () => `quantile_over_time(${this.random.pick(['0.1', '0.5', '1'])}, ${finiteRange})`,
       () => `predict_linear(${this.selector('temperature')}[2m], ${this.random.integer(-600, 600)})`,
       () => `absent_over_time(${range})`,
     ])();
@@ -122,7 +127,8 @@ export class RandomPromql {
       ' without (instance) ',
       ' by (missing) ',
     ]);
-    if (this.random.integer(0, 6) === 0) return `quantile${grouping}(${this.random.pick(['0.25', '0.9'])}, ${inner})`;
+    if (this.random.integer(0, 6) === 0)
+      return `quantile${grouping}(${this.random.pick(['0.25', '0.9'])}, ${finite(inner)})`;
     return `${this.random.pick(AGGREGATIONS)}${grouping}(${inner})`;
   }
 

@@ -53,7 +53,9 @@ async function expectSame(request: RawRequest): Promise<void> {
 }
 
 async function expectSameGroups(what = ''): Promise<void> {
-  expect(await groupsAt(ourUrl), what).toEqual(await groupsAt(theirUrl));
+  const ours = await groupsAt(ourUrl);
+  // Pushgateway deletes a group only after it has responded.
+  await expect.poll(() => groupsAt(theirUrl), { message: what }).toEqual(ours);
 }
 
 /** All groups, with 1 instead of times of pushes. */
