@@ -13,6 +13,7 @@ import { LIMIT_MS } from '../many-traces';
 import { NO_FAULTS } from '../world';
 import { addDelaysAndReassignments, isPhone } from './delays-and-reassignments';
 import { MINUTE_MS, type Night, type NightEvent, OWN, PEOPLE, randomNight, ROUTES, SECOND_MS, START_MS } from './night';
+import { toPhoneTraits } from './night-cluster';
 import { addRandomOverrides } from './overrides';
 import { type PlayedNight, playNight } from './play-night';
 import { describeNight } from './story';
@@ -26,6 +27,9 @@ interface TimedPage {
 const FAULTS: readonly NightEvent['kind'][] = ['contact', 'reload', 'edit', 'outage', 'jump', 'crash', 'trap'];
 
 const BATCH_MS = 5 * MINUTE_MS;
+
+/** In this night, an alert resolves while its call waits for the phone's rate limit, which starts the pause early. */
+const WAITING_CALL_SEED = 62_417_789;
 
 /** Returns a random night in which everything works and the configuration stays as it is. */
 function calmNight(seed: number): Night {
@@ -79,7 +83,7 @@ function toFullConfig({ night, config }: PlayedNight): NotifierConfig {
   const receivers = [OWN, ...PEOPLE].map((name) => {
     const own = night.contacts.filter((key) => key.startsWith(`${name}/`));
     const integrations = own.map((key) => {
-      const settings = { ...anIntegration(), sendResolved: !isPhone(key), sendAcknowledgements: true };
+      const settings = { ...anIntegration(isPhone(key) ? toPhoneTraits(night) : {}), sendAcknowledgements: true };
       return { kind: key.split('/')[1], index: 0, afterMs: night.delays?.[key], config: settings };
     });
     return { name, labels: {}, templateLanguage: 'go', integrations } as unknown as Receiver;
@@ -109,7 +113,7 @@ function expectSamePages(simulated: readonly TimedPage[], played: PlayedNight, s
 
 describe('a backtest of a random night', () => {
   it('reproduces its pages, and predicts those of another configuration', { timeout: LIMIT_MS }, async () => {
-    for (const seed of testSeeds(randomRuns(isThorough() ? 200 : 30))) {
+    for (const seed of [...testSeeds(randomRuns(isThorough() ? 200 : 30)), WAITING_CALL_SEED]) {
       const night = calmNight(seed);
       const played = { before: await playNight(night), after: await playNight(changeConfig(night)) };
       const recording = buildRecording(played.before.history);

@@ -48,7 +48,8 @@ export type CountedCall = Pick<Sent, 'contact' | 'notifier' | 'atMs'>;
 const NOTIFIERS = 2;
 const metrics = new NotifierMetrics(new MetricsRegistry(), NO_BUILD);
 
-const toPhoneTraits = ({ callIntervalMs = CALL_INTERVAL_MS }: Night) => ({
+/** Returns what distinguishes the phones of a night from its other contact methods. */
+export const toPhoneTraits = ({ callIntervalMs = CALL_INTERVAL_MS }: Night) => ({
   takesOnlyPages: true as const,
   ignoresAcknowledgements: true as const,
   sendResolved: false,
