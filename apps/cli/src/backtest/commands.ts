@@ -1,8 +1,9 @@
 import { notifierFlags } from '../client/client-flags';
 import type { Command } from '../command-line/command';
-import { choice, singleSection, text } from '../command-line/flag';
+import { singleSection, text } from '../command-line/flag';
 import { DATASOURCE_FLAGS, RULE_LANGUAGE_FLAG, RULE_TEMPLATE_FLAGS } from '../options/evaluator-flags';
 import { LOCAL_CONFIG_FLAGS, localConfigFlag } from '../options/local-config';
+import { periodFlags } from '../options/period-flags';
 
 /** The notifier's URL has no default here, because a backtest also works without a notifier. */
 const NOTIFIER_FLAGS = notifierFlags('URL of the notifier with the timeline. Without it, all rules are replayed').map(
@@ -27,10 +28,7 @@ export const BACKTEST_COMMANDS: readonly Command[] = [
         },
         RULE_LANGUAGE_FLAG,
         ...RULE_TEMPLATE_FLAGS,
-        text('from', 'TIME', 'Start of the period.', '7d'),
-        text('to', 'TIME', 'End of the period.', '0s'),
-        text('location', 'ZONE', 'Time zone of the night (22:00 to 08:00), such as Europe/Berlin.', 'Local'),
-        { ...choice('output', ['text', 'markdown', 'json'], 'Output format.'), short: 'o' },
+        ...periodFlags('7d'),
         ...NOTIFIER_FLAGS,
       ),
       DATASOURCE_FLAGS,
