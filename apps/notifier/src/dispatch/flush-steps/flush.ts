@@ -72,6 +72,14 @@ export interface NotificationDraft extends DraftNotificationFields {
   readonly amendment?: Partial<DeliveredNotification>;
 }
 
+/** Returns the record with changes to its last delivered notification, or `record` itself if it has none. */
+export function amendRecord(record: NotificationRecord, amendment: Partial<DeliveredNotification>): NotificationRecord {
+  const { lastNotified } = record;
+  if (lastNotified === null) return record;
+  // A later time makes this version replace the old one in every notifier's in-memory copy.
+  return { ...record, lastNotified: { ...lastNotified, ...amendment, atMs: lastNotified.atMs + 1 } };
+}
+
 /** One stage in deciding who a flush notifies, similar to a stage of Alertmanager's notification pipeline. */
 export type FlushStep = (flush: FlushState) => FlushState;
 

@@ -1,6 +1,6 @@
 import type { StoredAlert } from '../../storage/alerts/alert-store';
 import { type NotificationRecord, openFingerprints } from '../../storage/notifications/notification-record';
-import { type NotificationDraft, type FlushState, forEachDraft, toNotifiedAlert } from './flush';
+import { amendRecord, type NotificationDraft, type FlushState, forEachDraft, toNotifiedAlert } from './flush';
 import { filterOpenAlerts } from './notify-of-changes';
 
 /**
@@ -62,12 +62,11 @@ function selectAlertsForPerson(draft: NotificationDraft, flush: FlushState): Not
 }
 
 /**
- * Returns a contact method's record without those alerts in its `firing` list whose end this group won't report: the
- * ones that resolved while suppressed, and the ones that have left the group, as they can after a route edit. Returns
- * `record` itself if there are none.
+ * Makes a contact method's record forget the alerts that resolved while suppressed, or that a route edit has moved to
+ * another group. Returns `record` itself if there are none.
  *
- * Such an alert counts as new when it is back and firing, so that the person is paged. It stays in `open`, so that a
- * resolved notification can still be sent.
+ * This group sends no resolved notification for such an alert. If the record still had it as `firing`, its next firing
+ * wouldn't count as new, and would page no one. It stays in `open`, so that its end can be reported if it comes back.
  */
 export function dropUntrackedAlerts(
   record: NotificationRecord,
@@ -80,7 +79,5 @@ export function dropUntrackedAlerts(
   for (const { fingerprint } of suppressed.suppressedResolved) tracked.delete(fingerprint);
   const firing = lastNotified.firing.filter((fingerprint) => tracked.has(fingerprint));
   if (firing.length === lastNotified.firing.length) return record;
-  // A later time makes this version replace the in-memory copies, which are used if Redis fails.
-  const atMs = lastNotified.atMs + 1;
-  return { ...record, lastNotified: { ...lastNotified, atMs, firing, open: openFingerprints(lastNotified) } };
+  return amendRecord(record, { firing, open: openFingerprints(lastNotified) });
 }

@@ -22,6 +22,7 @@ import {
 import { closeMuted } from './close-muted';
 import { closeResolvedGroup } from './close-resolved-group';
 import {
+  amendRecord,
   type NotificationDraft,
   type FlushState,
   type FlushContext,
@@ -105,9 +106,10 @@ export function decideFlush(context: FlushContext): FlushDecision {
   // An early flush never removes resolved alerts, because only the next regular flush notifies of them.
   let isUndelivered = context.isEarly;
   for (const draft of decided.drafts) {
-    const { record, integration } = draft;
+    const { record, integration, amendment } = draft;
     const { key } = integration;
-    const next = applyDraft(draft.amendment === undefined ? draft : withAmendedRecord(draft), context, (created) => {
+    const amended = amendment ? { ...draft, record: amendRecord(record, amendment) } : draft;
+    const next = applyDraft(amended, context, (created) => {
       alertsByIntegration.set(key, created.alerts);
       return mapAlertLists(created, toReferences);
     });
@@ -152,14 +154,6 @@ const NOTHING = { suppressedFiring: [], suppressedResolved: [] };
 function createEmptyDraft(integration: NotificationDraft['integration'], { records }: FlushContext): NotificationDraft {
   const record = records.get(integration.key) ?? NO_RECORD;
   return { integration, record, verdict: 'none', suppressed: NOTHING, firing: [], resolved: [], alerts: () => [] };
-}
-
-function withAmendedRecord(draft: NotificationDraft): NotificationDraft {
-  const { record, amendment } = draft;
-  if (record.lastNotified === null) return draft;
-  // A later time makes this version replace the old one in every notifier's in-memory copy.
-  const lastNotified = { ...record.lastNotified, ...amendment, atMs: record.lastNotified.atMs + 1 };
-  return { ...draft, record: { ...record, lastNotified } };
 }
 
 /**
