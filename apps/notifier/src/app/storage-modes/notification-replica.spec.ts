@@ -25,6 +25,18 @@ describe('NotificationReplica', () => {
     expect([...replica.groups().keys()]).toEqual(['open', 'exists', 'i', 'j']);
   });
 
+  it('keeps a paused escalation through a flood of groups without one', () => {
+    const replica = new NotificationReplica();
+    const escalation = { startMs: 1, step: null, pages: {}, pausedSinceMs: 1 };
+    const resolved = { ...NO_RECORD, lastNotified: { sequence: 1, atMs: 1, firing: [], resolved: ['a'] } };
+    replica.put({ groupId: 'paused', integration: ESCALATION, record: { ...NO_RECORD, sequence: 1, escalation } });
+    for (const groupId of 'abcdefghi') {
+      replica.put({ groupId, integration: 'i', record: resolved });
+      replica.limitEmptyGroups(() => new Set(), 4);
+    }
+    expect([...replica.groups().keys()]).toEqual(['paused', 'i']);
+  });
+
   it('keeps the last notification of each integration, in any order of arrival', () => {
     const replica = new NotificationReplica();
     replica.put(notified('g', 2));

@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { getOrAdd } from '@tocsin/common/collections';
+import { ascending } from '@tocsin/common/order';
 import { isLater } from '../../storage/notifications/combine-notifications';
 import type {
   FailedNotificationIndex,
@@ -10,6 +11,7 @@ import type {
   RecordWriteResult,
 } from '../../storage/notifications/notification-log';
 import {
+  ESCALATION,
   type GroupRecords,
   isUnreadable,
   LOST_RECORD,
@@ -84,6 +86,8 @@ export class NotificationReplica {
     if (this.byGroup.size - this.limitedSize < max / 2) return;
     const groups = getGroups();
     const empty = [...this.byGroup].filter(([groupId, records]) => !groups.has(groupId) && canDropEarly(records));
+    // Groups with an escalation are removed last.
+    empty.sort(ascending(([, records]) => records.has(ESCALATION)));
     for (const [groupId] of empty.slice(0, -Math.ceil(max / 2))) this.byGroup.delete(groupId);
     this.limitedSize = this.byGroup.size;
   }

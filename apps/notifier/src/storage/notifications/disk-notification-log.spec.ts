@@ -10,7 +10,7 @@ import { FaultyDisk } from '@tocsin/state/testing/faulty-disk';
 import { describe, expect, it } from 'vitest';
 import { DiskNotificationLog } from './disk-notification-log.store';
 import { describeNotificationLog, RETENTION_MS } from './notification-log.contract';
-import { NO_RECORD } from './notification-record';
+import { ESCALATION, NO_RECORD } from './notification-record';
 
 async function openLog(path: string, clock: FakeClock, position: () => number) {
   const disk = new FaultyDisk();
@@ -121,5 +121,24 @@ describe('DiskNotificationLog with too many empty groups', () => {
       if (groupId !== 'exists') await log.expire([{ groupId, expiresAtMs: clock.nowMs() + 1 }]);
     }
     expect([...log.groupIds()]).toEqual(['exists', 'open', expect.any(String), expect.any(String)]);
+  });
+
+  it('drops groups with an escalation only in a flood of such groups', async () => {
+    const [store, clock] = [new MemoryStore(), new FakeClock()];
+    const queue = new DiskDueQueue({ queue: 'groups', store, clock });
+    const queues = { flushQueue: queue, deliveryQueue: queue };
+    const log = new DiskNotificationLog({ store, clock, ...queues, position: () => 0, maxEmptyGroups: 8 });
+    const addEmptyGroup = async (groupId: string, integration: string) => {
+      const changes = [{ integration, expectedRevision: 0, record: NO_RECORD }];
+      await log.write([{ groupId, fence: null, changes, arms: [] }]);
+      await log.expire([{ groupId, expiresAtMs: clock.nowMs() + 1 }]);
+    };
+
+    await addEmptyGroup('paused', ESCALATION);
+    for (let index = 0; index < 100; index++) await addEmptyGroup(`plain ${index}`, 'i');
+    expect([...log.groupIds()]).toContain('paused');
+
+    for (let index = 0; index < 100; index++) await addEmptyGroup(`escalated ${index}`, ESCALATION);
+    expect([...log.groupIds()]).toHaveLength(10);
   });
 });

@@ -25,7 +25,7 @@ import {
   type RecordWrite,
   type RecordWriteResult,
 } from './notification-log';
-import { LOST_RECORD, type NotificationRecord } from './notification-record';
+import { ESCALATION, LOST_RECORD, type NotificationRecord } from './notification-record';
 import { decodeRecord, encodeRecord, salvageRecord } from './record-codec';
 import { canDropEarly, getMaxEmptyGroups } from './record-expiry';
 
@@ -45,6 +45,9 @@ interface DiskNotificationLogOptions {
 
 /** Number of groups that each write checks for expiry. This removes expired groups without a timer. */
 const SWEPT_PER_WRITE = 8;
+
+/** The limit on empty groups is this much higher for those with an escalation, so that other groups are dropped first. */
+const ESCALATION_HEADROOM = 1.25;
 
 /** The notification records of a single process: in memory, written through to disk. */
 export class DiskNotificationLog implements NotificationLog, FailedNotificationIndex {
@@ -169,8 +172,9 @@ export class DiskNotificationLog implements NotificationLog, FailedNotificationI
     for (const [groupId, expiresAtMs] of this.expiresAtMs) {
       if (checked++ === SWEPT_PER_WRITE) return;
       this.expiresAtMs.delete(groupId);
-      const isSurplus =
-        this.expiresAtMs.size >= this.maxEmptyGroups && canDropEarly(this.groups.get(groupId) ?? new Map());
+      const records = this.groups.get(groupId) ?? new Map();
+      const limit = this.maxEmptyGroups * (records.has(ESCALATION) ? ESCALATION_HEADROOM : 1);
+      const isSurplus = this.expiresAtMs.size >= limit && canDropEarly(records);
       if (expiresAtMs <= nowMs || isSurplus) this.drop(groupId);
       else this.expiresAtMs.set(groupId, expiresAtMs);
     }
