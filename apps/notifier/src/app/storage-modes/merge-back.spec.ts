@@ -1,7 +1,7 @@
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import type { Alert } from '@tocsin/labels/alert';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { Acknowledgement } from '../../on-call/acknowledgements/acknowledgement';
 import { settle } from '../../storage/alerts/alert-store.contract';
 import { reopenAlerts } from '../../storage/alerts/reopen-alerts';
@@ -72,6 +72,16 @@ describe('MergeBackService', () => {
       records: 1,
     });
     expect(await contents(empty)).toEqual(await contents(shared));
+  });
+
+  it("keeps an ended group's records while its receiver may still need a resolved notification", async () => {
+    const { shared, notifier } = await open();
+    const local = await notifier.openLocalState();
+    await notify(local.ports, 'h', nowMs + 1, 'firing');
+    Object.assign(notifier.groups, { has: (id: string) => id === 'g', recordsKeptMs: 1_000 });
+    const expire = vi.spyOn(shared.records, 'expire');
+    await notifier.mergeBack(local, false);
+    expect(expire).toHaveBeenCalledWith([{ groupId: 'h', expiresAtMs: nowMs + 15 * 60_000 }]);
   });
 
   it('writes nothing if nothing changed', async () => {
