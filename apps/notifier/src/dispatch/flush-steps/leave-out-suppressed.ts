@@ -62,7 +62,7 @@ function selectAlertsForPerson(draft: NotificationDraft, flush: FlushState): Not
 }
 
 /**
- * Makes a contact method's record forget the alerts that resolved while suppressed, or that a route edit has moved to
+ * Returns a contact method's record without the alerts that resolved while suppressed, or that a route edit has moved to
  * another group. Returns `record` itself if there are none.
  *
  * This group sends no resolved notification for such an alert. If the record still had it as `firing`, its next firing

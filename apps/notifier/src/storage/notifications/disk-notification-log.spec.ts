@@ -123,7 +123,7 @@ describe('DiskNotificationLog with too many empty groups', () => {
     expect([...log.groupIds()]).toEqual(['exists', 'open', expect.any(String), expect.any(String)]);
   });
 
-  it('drops groups with an escalation only in a flood of such groups', async () => {
+  it('drops groups with an escalation last, but limits them too', async () => {
     const [store, clock] = [new MemoryStore(), new FakeClock()];
     const queue = new DiskDueQueue({ queue: 'groups', store, clock });
     const queues = { flushQueue: queue, deliveryQueue: queue };

@@ -46,7 +46,7 @@ interface DiskNotificationLogOptions {
 /** Number of groups that each write checks for expiry. This removes expired groups without a timer. */
 const SWEPT_PER_WRITE = 8;
 
-/** The limit on empty groups is this much higher for those with an escalation, so that other groups are dropped first. */
+/** Multiplies the limit on empty groups for those with an escalation, so that other groups are dropped first. */
 const ESCALATION_HEADROOM = 1.25;
 
 /** The notification records of a single process: in memory, written through to disk. */

@@ -28,8 +28,8 @@ const RESOLVED_RESEND_MS = 15 * 60_000;
  * If alerts resolved while they were suppressed, the receiver still has them as firing. The record must remember that
  * while Prometheus sends them again; otherwise the resolved notification would be lost.
  *
- * An escalation must outlast its pause; otherwise a flapping alert would never get beyond the first step. Only a
- * flood of empty groups that have escalations themselves can push it out earlier (ADR 36).
+ * An escalation must outlast its pause; otherwise a flapping alert would never get beyond the first step. The limit
+ * on empty groups can still remove it earlier, if dropping groups without an escalation isn't enough (ADR 36).
  */
 export function getEarliestExpiryMs(nowMs: number, records: GroupRecords): number {
   const notifications = [...records.values()].flatMap(({ lastNotified }) => lastNotified ?? []);
