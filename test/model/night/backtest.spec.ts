@@ -31,6 +31,9 @@ const BATCH_MS = 5 * MINUTE_MS;
 /** In this night, an alert resolves while its call waits for the phone's rate limit, which starts the pause early. */
 const WAITING_CALL_SEED = 62_417_789;
 
+/** In this night, two alerts of a new group arrive in the same millisecond, and only one is older than `group_wait`. */
+const SIMULTANEOUS_ALERTS_SEED = 1_006_195_431;
+
 /** Returns a random night in which everything works and the configuration stays as it is. */
 function calmNight(seed: number): Night {
   const night = addDelaysAndReassignments(addRandomOverrides(randomNight(seed)));
@@ -113,7 +116,11 @@ function expectSamePages(simulated: readonly TimedPage[], played: PlayedNight, s
 
 describe('a backtest of a random night', () => {
   it('reproduces its pages, and predicts those of another configuration', { timeout: LIMIT_MS }, async () => {
-    for (const seed of [...testSeeds(randomRuns(isThorough() ? 200 : 30)), WAITING_CALL_SEED]) {
+    for (const seed of [
+      ...testSeeds(randomRuns(isThorough() ? 200 : 30)),
+      WAITING_CALL_SEED,
+      SIMULTANEOUS_ALERTS_SEED,
+    ]) {
       const night = calmNight(seed);
       const played = { before: await playNight(night), after: await playNight(changeConfig(night)) };
       const recording = buildRecording(played.before.history);

@@ -17,6 +17,11 @@ export interface Firing {
   readonly startsAtMs: number;
   /** When the notifier received the alert, in epoch ms. `group_wait` counts from this time. */
   readonly receivedAtMs: number;
+  /**
+   * Its position among the timeline's arrivals, if it has one. This orders alerts that arrived together: the first alert
+   * of a group decides whether `group_wait` is skipped.
+   */
+  readonly arrivalOrder?: number | undefined;
   /** When the notifier began to treat the alert as ended, in epoch ms. Infinity if it is still firing. */
   readonly endsAtMs: number;
   /** Whether it ended because its sender stopped sending it. */
@@ -53,7 +58,7 @@ export function isFiringAt({ receivedAtMs, endsAtMs }: Firing, atMs: number): bo
 
 /** Compares firings, so that the oldest sorts first. */
 export function compareReceived(a: Firing, b: Firing): number {
-  return a.receivedAtMs - b.receivedAtMs;
+  return a.receivedAtMs - b.receivedAtMs || (a.arrivalOrder ?? 0) - (b.arrivalOrder ?? 0);
 }
 
 /** Returns the `alertname` label, or '' if there is none. */

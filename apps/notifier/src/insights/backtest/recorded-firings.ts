@@ -19,6 +19,7 @@ interface OpenFiring {
 /** A `started` event of one alert. Times are epoch ms. */
 interface Arrival {
   readonly atMs: number;
+  readonly order?: number;
   /** When the alert's previous firing timed out. Undefined if it didn't. */
   readonly timedOutAtMs?: number | undefined;
 }
@@ -67,6 +68,7 @@ export function* collectRecordedFirings(
 class FiringCollector {
   readonly firingsByFingerprint = new Map<string, Firing[]>();
   private readonly openByFingerprint = new Map<string, OpenFiring>();
+  private arrivalCount = 0;
 
   constructor(private readonly earliestMs: number) {}
 
@@ -75,7 +77,11 @@ class FiringCollector {
     const { change, reason = '', because, hasTimedOut, timedOutAtMs, alerts = [] } = received;
     if (change === 'started') {
       for (const fingerprint of fingerprints) {
-        this.open(fingerprint).arrivals.push({ atMs, timedOutAtMs: timedOutAtMs?.[fingerprint] });
+        this.open(fingerprint).arrivals.push({
+          atMs,
+          order: this.arrivalCount++,
+          timedOutAtMs: timedOutAtMs?.[fingerprint],
+        });
       }
     } else if (change === 'no-data' || change === 'data-back') {
       const noDataChange = { atMs, reason: change === 'no-data' ? reason : null };
@@ -108,7 +114,7 @@ class FiringCollector {
     const starts = arrivals.filter(({ timedOutAtMs }, index) => {
       return ownIndex === -1 || index <= ownIndex || timedOutAtMs !== undefined;
     });
-    for (const [index, { atMs: receivedAtMs }] of starts.entries()) {
+    for (const [index, { atMs: receivedAtMs, order }] of starts.entries()) {
       const next = starts[index + 1];
       const startsAtMs = Math.min(alert.startsAtMs, receivedAtMs);
       const timedOutAtMs = next && (next.timedOutAtMs ?? Math.min(next.atMs, alert.startsAtMs));
@@ -117,7 +123,6 @@ class FiringCollector {
         timedOutAtMs === undefined
           ? end
           : { endsAtMs: timedOutAtMs, isAbandoned: true, hasEndedWithNoData: generatorURL !== '' };
-      const { endsAtMs, isAbandoned, hasEndedWithNoData } = ownEnd;
       appendTo(this.firingsByFingerprint, fingerprint, {
         fingerprint,
         labels,
@@ -125,10 +130,9 @@ class FiringCollector {
         generatorURL,
         startsAtMs,
         receivedAtMs,
-        endsAtMs,
-        isAbandoned,
-        hasEndedWithNoData,
-        noDataChanges: noDataChanges.filter(({ atMs }) => atMs >= receivedAtMs && atMs < endsAtMs),
+        arrivalOrder: order,
+        ...ownEnd,
+        noDataChanges: noDataChanges.filter(({ atMs }) => atMs >= receivedAtMs && atMs < ownEnd.endsAtMs),
         replay: null,
       });
     }
