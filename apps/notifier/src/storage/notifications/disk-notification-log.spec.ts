@@ -128,17 +128,23 @@ describe('DiskNotificationLog with too many empty groups', () => {
     const queue = new DiskDueQueue({ queue: 'groups', store, clock });
     const queues = { flushQueue: queue, deliveryQueue: queue };
     const log = new DiskNotificationLog({ store, clock, ...queues, position: () => 0, maxEmptyGroups: 8 });
-    const addEmptyGroup = async (groupId: string, integration: string) => {
-      const changes = [{ integration, expectedRevision: 0, record: NO_RECORD }];
+    const addEmptyGroup = async (groupId: string, integration: string, record = NO_RECORD) => {
+      const changes = [{ integration, expectedRevision: 0, record }];
       await log.write([{ groupId, fence: null, changes, arms: [] }]);
       await log.expire([{ groupId, expiresAtMs: clock.nowMs() + 1 }]);
     };
 
     await addEmptyGroup('paused', ESCALATION);
     for (let index = 0; index < 100; index++) await addEmptyGroup(`plain ${index}`, 'i');
+    const open = { ...NO_RECORD, lastNotified: { sequence: 1, atMs: 1, firing: ['a'], resolved: [] } };
+    for (let index = 0; index < 20; index++) await addEmptyGroup(`open ${index}`, 'i', open);
     expect([...log.groupIds()]).toContain('paused');
 
     for (let index = 0; index < 100; index++) await addEmptyGroup(`escalated ${index}`, ESCALATION);
-    expect([...log.groupIds()]).toHaveLength(10);
+    // Each write checks a few groups.
+    for (let index = 0; index < 10; index++) await log.write([]);
+    const kept = [...log.groupIds()].filter((groupId) => !groupId.startsWith('open'));
+    expect(kept).toHaveLength(8);
+    expect(kept).toContain('escalated 99');
   });
 });

@@ -46,13 +46,12 @@ interface DiskNotificationLogOptions {
 /** Number of groups that each write checks for expiry. This removes expired groups without a timer. */
 const SWEPT_PER_WRITE = 8;
 
-/** Multiplies the limit on empty groups for those with an escalation, so that other groups are dropped first. */
-const ESCALATION_HEADROOM = 1.25;
-
 /** The notification records of a single process: in memory, written through to disk. */
 export class DiskNotificationLog implements NotificationLog, FailedNotificationIndex {
   private readonly groups = new Map<string, Map<string, NotificationRecord>>();
   private readonly expiresAtMs = new Map<string, number>();
+  /** The empty groups with an escalation. They are counted separately, so that a flood of others can't displace them. */
+  private readonly escalatedIds = new Set<string>();
   /** Keys of all failed notifications. */
   private readonly failedKeys = new Set<string>();
   private readonly recordLog: DiskLineLog;
@@ -74,7 +73,7 @@ export class DiskNotificationLog implements NotificationLog, FailedNotificationI
       if (record === undefined) lostKeys.push(key);
     }
     this.recordLog.write(lostKeys);
-    for (const { key, value } of this.expiryTable.entries()) this.expiresAtMs.set(key, value);
+    for (const { key, value } of this.expiryTable.entries()) this.trackExpiry(key, value);
   }
 
   groupIds(): Iterable<string> {
@@ -122,7 +121,7 @@ export class DiskNotificationLog implements NotificationLog, FailedNotificationI
       const { groupId } = group;
       if (!this.groups.has(groupId)) continue;
       const expiresAtMs = Math.min(group.expiresAtMs, latestMs);
-      this.expiresAtMs.set(groupId, expiresAtMs);
+      this.trackExpiry(groupId, expiresAtMs);
       this.expiryTable.put(groupId, expiresAtMs);
       if (this.expiresAtMs.size > this.maxEmptyGroups) this.sweep();
     }
@@ -148,7 +147,7 @@ export class DiskNotificationLog implements NotificationLog, FailedNotificationI
   private writeGroup({ groupId, changes, keepsExpiry }: RecordWrite): boolean {
     const known = this.live(groupId);
     if (changes.some((change) => !isExpected(change, known?.get(change.integration)))) return false;
-    if (keepsExpiry !== true && this.expiresAtMs.delete(groupId)) this.expiryTable.remove(groupId);
+    if (keepsExpiry !== true) this.clearExpiry(groupId);
     for (const { integration, expectedRevision, record } of changes) {
       this.keep(groupId, integration, { ...record, revision: expectedRevision + 1 });
     }
@@ -172,11 +171,11 @@ export class DiskNotificationLog implements NotificationLog, FailedNotificationI
     for (const [groupId, expiresAtMs] of this.expiresAtMs) {
       if (checked++ === SWEPT_PER_WRITE) return;
       this.expiresAtMs.delete(groupId);
+      this.expiresAtMs.set(groupId, expiresAtMs);
       const records = this.groups.get(groupId) ?? new Map();
-      const limit = this.maxEmptyGroups * (records.has(ESCALATION) ? ESCALATION_HEADROOM : 1);
-      const isSurplus = this.expiresAtMs.size >= limit && canDropEarly(records);
+      const counted = records.has(ESCALATION) ? this.escalatedIds : this.expiresAtMs;
+      const isSurplus = counted.size > this.maxEmptyGroups && canDropEarly(records);
       if (expiresAtMs <= nowMs || isSurplus) this.drop(groupId);
-      else this.expiresAtMs.set(groupId, expiresAtMs);
     }
   }
 
@@ -185,8 +184,17 @@ export class DiskNotificationLog implements NotificationLog, FailedNotificationI
     for (const integration of integrations) this.failedKeys.delete(toFailedNotificationKey(groupId, integration));
     this.groups.delete(groupId);
     this.recordLog.write(integrations.map((integration) => toPairKey(groupId, integration)));
-    this.expiresAtMs.delete(groupId);
-    this.expiryTable.remove(groupId);
+    this.clearExpiry(groupId);
+  }
+
+  private trackExpiry(groupId: string, expiresAtMs: number): void {
+    this.expiresAtMs.set(groupId, expiresAtMs);
+    if (this.groups.get(groupId)?.has(ESCALATION)) this.escalatedIds.add(groupId);
+  }
+
+  private clearExpiry(groupId: string): void {
+    this.escalatedIds.delete(groupId);
+    if (this.expiresAtMs.delete(groupId)) this.expiryTable.remove(groupId);
   }
 
   private textOf(key: string): string | null {
