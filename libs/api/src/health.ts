@@ -31,7 +31,15 @@ export type CheckStatus = 'ok' | 'pending' | 'warning' | 'critical';
 
 /** The part of monitoring that a check covers. */
 export type CheckName =
-  'targets' | 'rules' | 'senders' | 'configuration' | 'notifications' | 'buttons' | 'storage' | 'processes' | 'memory';
+  | 'targets'
+  | 'rules'
+  | 'senders'
+  | 'configuration'
+  | 'notifications'
+  | 'buttons'
+  | 'storage'
+  | 'processes'
+  | 'memory';
 
 /** A text in parts. Clients show `time` as a time of day, and `ago` as an age such as `4s ago`. */
 export type HealthText = readonly (string | { readonly time: string } | { readonly ago: string })[];

@@ -7,7 +7,14 @@ export type PrometheusResponse<Data> =
 
 /** The `errorType` of an error response in Prometheus's HTTP API. */
 export type PrometheusErrorType =
-  'bad_data' | 'execution' | 'canceled' | 'timeout' | 'unavailable' | 'internal' | 'not_found' | 'not_acceptable';
+  | 'bad_data'
+  | 'execution'
+  | 'canceled'
+  | 'timeout'
+  | 'unavailable'
+  | 'internal'
+  | 'not_found'
+  | 'not_acceptable';
 
 /** Data of `GET /api/v1/rules`. Durations are seconds, times RFC 3339. */
 export interface Rules {

@@ -78,7 +78,8 @@ interface PatternUse {
  * unrelated files, as when a Helm chart always configures a pattern for optional templates.
  */
 type Unmatched =
-  { readonly kind: 'mistake'; readonly message: string } | { readonly kind: 'may be intended' | 'unknown' };
+  | { readonly kind: 'mistake'; readonly message: string }
+  | { readonly kind: 'may be intended' | 'unknown' };
 
 /** Decides whether a pattern that matches no file is a mistake, and if so, returns a message that explains it. */
 export async function diagnoseUnmatchedPattern(pattern: string, use: PatternUse): Promise<Unmatched> {

@@ -25,11 +25,13 @@ export interface TemplateSetOptions {
 
 /** The output of a template, or why executing it failed. */
 export type ExecutionResult =
-  { readonly ok: true; readonly text: string } | { readonly ok: false; readonly error: TemplateError };
+  | { readonly ok: true; readonly text: string }
+  | { readonly ok: false; readonly error: TemplateError };
 
 /** A compiled template, or its syntax error. */
 export type CompileResult =
-  { readonly ok: true; readonly template: Template } | { readonly ok: false; readonly error: TemplateError };
+  | { readonly ok: true; readonly template: Template }
+  | { readonly ok: false; readonly error: TemplateError };
 
 /** A set of Go templates that can call each other by name. */
 export class TemplateSet {

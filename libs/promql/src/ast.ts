@@ -169,7 +169,11 @@ export interface Subquery extends SourceRange, TimeModifiers {
 
 /** Arithmetic with durations, in brackets or after `offset`. */
 export type DurationExpression =
-  DurationArithmetic | DurationExtreme | DurationNegation | DurationParentheses | QueryDuration;
+  | DurationArithmetic
+  | DurationExtreme
+  | DurationNegation
+  | DurationParentheses
+  | QueryDuration;
 
 /** An operand in a duration expression such as `5m * 2`. Plain numbers are in seconds. */
 export type DurationOperand = NumberLiteral | DurationExpression;

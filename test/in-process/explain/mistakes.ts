@@ -18,7 +18,8 @@ export interface Mistake {
 
 export const configWith =
   ({ routes = '', sections = '' }: Pick<Mistake, 'routes' | 'sections'>) =>
-  (url: string): string => `
+  (url: string): string =>
+    `
 route: { receiver: team, group_by: [alertname], routes: [${routes}] }
 receivers:
   - { name: nobody }

@@ -34,7 +34,8 @@ export const LABELS = { alertname: 'DiskFull', instance: 'db1' };
 
 export const configOf =
   ({ route = '', webhook = '', sections = '' }: SituationConfig) =>
-  (url: string): string => `
+  (url: string): string =>
+    `
 route: { receiver: team${route && `, ${route}`} }
 receivers: [{ name: nobody }, { name: team, webhook_configs: [{ url: "${url}"${webhook && `, ${webhook}`} }] }]
 ${sections}

@@ -35,26 +35,23 @@ describe('kill -9 in a cluster', () => {
     },
   );
 
-  it.concurrent(
-    'of one evaluator, then of both, keeps `for` and does not lose an alert that has just resolved',
-    async () => {
-      const redis = await started.add(startRedis());
-      const sink = await started.add(WebhookSink.start());
-      const datasource = await started.add(FakeQueryApi.start());
-      const config = webhookConfig(sink.url, { groupWaitMs: 100, groupIntervalMs: 1_000 });
-      await started.add(startNotifier({ config, redis }));
-      const ruleFile = (await started.add(new TempDirectory())).write('rules.yml', FOR_RULES);
-      const evaluator = { ruleFile, datasourceUrl: datasource.url, redis };
-      const evaluators = [await started.add(startEvaluator(evaluator)), await started.add(startEvaluator(evaluator))];
-      const random = seededRandom('crashes of evaluators');
-      let crashes = 0;
-      const crash = async () => {
-        const victims = crashes++ === 0 ? [random.pick(evaluators)] : evaluators;
-        await Promise.all(victims.map((victim) => victim.kill()));
-        await Promise.all(victims.map((victim) => victim.restart()));
-      };
-      await expectForIsKept({ sink, datasource, random, crash });
-      await expectResolvedIsSent({ sink, datasource, random, crash });
-    },
-  );
+  it.concurrent('of one evaluator, then of both, keeps `for` and does not lose an alert that has just resolved', async () => {
+    const redis = await started.add(startRedis());
+    const sink = await started.add(WebhookSink.start());
+    const datasource = await started.add(FakeQueryApi.start());
+    const config = webhookConfig(sink.url, { groupWaitMs: 100, groupIntervalMs: 1_000 });
+    await started.add(startNotifier({ config, redis }));
+    const ruleFile = (await started.add(new TempDirectory())).write('rules.yml', FOR_RULES);
+    const evaluator = { ruleFile, datasourceUrl: datasource.url, redis };
+    const evaluators = [await started.add(startEvaluator(evaluator)), await started.add(startEvaluator(evaluator))];
+    const random = seededRandom('crashes of evaluators');
+    let crashes = 0;
+    const crash = async () => {
+      const victims = crashes++ === 0 ? [random.pick(evaluators)] : evaluators;
+      await Promise.all(victims.map((victim) => victim.kill()));
+      await Promise.all(victims.map((victim) => victim.restart()));
+    };
+    await expectForIsKept({ sink, datasource, random, crash });
+    await expectResolvedIsSent({ sink, datasource, random, crash });
+  });
 });

@@ -71,7 +71,9 @@ export async function callNotifier<Response>(flags: FlagValues, call: CliRequest
 /** Calls the evaluator at `--evaluator.url`; returns `data` of its response. */
 export async function callEvaluator<Data>(flags: FlagValues, call: CliRequest): Promise<Data> {
   const response = parseJson(await callServer(flags, call, 'evaluator.url')) as
-    { status?: string; data?: Data } | null | undefined;
+    | { status?: string; data?: Data }
+    | null
+    | undefined;
   if (response?.status !== 'success' || response.data === undefined) {
     throw new UsageError(`${flags.text('evaluator.url')} is not a Tocsin evaluator`);
   }

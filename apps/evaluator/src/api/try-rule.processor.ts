@@ -25,7 +25,8 @@ interface TryRuleTask {
 
 /** The outcome of a dry run: the rule's validation error, or the result of evaluating the rule. */
 export type TryRuleResult =
-  { readonly kind: 'invalid'; readonly error: string } | { readonly kind: 'tried'; readonly rule: api.TriedRule };
+  | { readonly kind: 'invalid'; readonly error: string }
+  | { readonly kind: 'tried'; readonly rule: api.TriedRule };
 
 const MAX_SHOWN = 1_000;
 

@@ -43,7 +43,8 @@ export type Point = readonly [at: number, value: number];
 
 /** The metric families of a push, or a parse error with the Pushgateway's wording. */
 export type ParsedFamilies =
-  { readonly ok: true; /** By name. */ readonly families: ReadonlyMap<string, MetricFamily> } | Failure;
+  | { readonly ok: true; /** By name. */ readonly families: ReadonlyMap<string, MetricFamily> }
+  | Failure;
 
 /** Returns whether this type is a summary or histogram, whose metrics each expand to several series. */
 export function isDistribution(type: MetricType): boolean {

@@ -12,7 +12,8 @@ const MAX_CHUNK_BYTES = 65_536;
 
 /** The decompressed contents of a framed Snappy stream, or the reason why it was rejected. */
 type FramesRead =
-  { readonly ok: true; readonly bytes: Uint8Array } | { readonly ok: false; readonly reason: 'invalid' | 'too long' };
+  | { readonly ok: true; readonly bytes: Uint8Array }
+  | { readonly ok: false; readonly reason: 'invalid' | 'too long' };
 
 /**
  * Reads a snappy stream: chunks in the block format, each with its type, length and checksum. Source:

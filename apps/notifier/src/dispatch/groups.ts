@@ -327,7 +327,8 @@ export function planOnCallFlush(groupId: string, atMs: number): PlannedFlush {
  * A parsed ID from the flush queue. It refers to a group's regular `group_interval` flush or to an extra, early one.
  */
 export type FlushId =
-  { readonly kind: 'regular'; readonly groupId: string } | ({ readonly kind: 'early' } & EarlyFlush);
+  | { readonly kind: 'regular'; readonly groupId: string }
+  | ({ readonly kind: 'early' } & EarlyFlush);
 
 /** Parses an ID of the flush queue: `<group ID>`, or `<group ID>@<epoch ms>` for an early flush. */
 export function readFlushId(id: string): FlushId {

@@ -14,7 +14,8 @@ export type MatcherMode = 'fallback' | 'classic' | 'utf8';
  * `suggestion` is a spelling that both grammars read the same way.
  */
 export type MatcherWarning =
-  { kind: 'classic-only'; suggestion: string; reason: string } | { kind: 'disagreement'; suggestion: string };
+  | { kind: 'classic-only'; suggestion: string; reason: string }
+  | { kind: 'disagreement'; suggestion: string };
 
 export type ParsedMatchers = Result<{ matchers: readonly Matcher[]; warning?: MatcherWarning }>;
 

@@ -14,7 +14,10 @@ export interface TargetGroup {
 
 /** One source of targets: `static_configs`, or an entry of a supported `…_sd_configs` list. */
 export type Discovery =
-  { readonly kind: 'static'; readonly groups: readonly TargetGroup[] } | FileDiscovery | HttpDiscovery | DnsDiscovery;
+  | { readonly kind: 'static'; readonly groups: readonly TargetGroup[] }
+  | FileDiscovery
+  | HttpDiscovery
+  | DnsDiscovery;
 
 /** An entry of `file_sd_configs`. */
 export interface FileDiscovery {

@@ -55,7 +55,8 @@ interface ResourceList {
 /** Parses one page of a list response. Returns null if the body isn't a resource list. */
 export function readResourceList(body: string): ResourceList | null {
   const list = parseJson(body) as
-    { items?: Resource[]; metadata?: { resourceVersion?: string; continue?: string } } | undefined;
+    | { items?: Resource[]; metadata?: { resourceVersion?: string; continue?: string } }
+    | undefined;
   const version = list?.metadata?.resourceVersion;
   if (version === undefined || !Array.isArray(list?.items)) return null;
   return { items: list.items, version, next: list.metadata?.continue ?? '' };

@@ -9,7 +9,9 @@ import { type Evaluator, EVALUATOR_TIMEOUT_MS, type EvaluatorResponse, readRespo
  * configured. Any evaluator of a cluster will do, because each knows the state of all rules.
  */
 export type KnownEvaluator =
-  readonly string[] | { get(path: string): Promise<{ status: number; body: string }> } | null;
+  | readonly string[]
+  | { get(path: string): Promise<{ status: number; body: string }> }
+  | null;
 
 /** The settings for reaching an evaluator. */
 export abstract class EvaluatorOptions {

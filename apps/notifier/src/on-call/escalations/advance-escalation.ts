@@ -57,7 +57,13 @@ export interface EscalationInput {
  * reachable. `nobody reached` means that the route's receiver is paged because no one in any step was reachable.
  */
 export type PageReason =
-  'step' | 'nobody reached before' | 'came on call' | 'new alerts' | 'repeat' | 'nobody reached' | 'reassigned';
+  | 'step'
+  | 'nobody reached before'
+  | 'came on call'
+  | 'new alerts'
+  | 'repeat'
+  | 'nobody reached'
+  | 'reassigned';
 
 /** The result of `advanceEscalation`. */
 interface AdvancedEscalation {

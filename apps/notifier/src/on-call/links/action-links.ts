@@ -69,7 +69,8 @@ export function toActionUrl(externalUrl: string, token: string): string {
 
 /** The result of `readLink`. */
 type ReadLinkResult =
-  { readonly ok: true; readonly link: ActionLink } | { readonly ok: false; readonly reason: 'invalid' | 'expired' };
+  | { readonly ok: true; readonly link: ActionLink }
+  | { readonly ok: false; readonly reason: 'invalid' | 'expired' };
 
 /**
  * The actions, indexed by the first byte of a token. Tokens must stay short: they have 63 characters, and Telegram

@@ -113,7 +113,13 @@ interface Failure {
 
 /** The cause of a failed attempt, which is the `reason` label of `alertmanager_notifications_failed_total`. */
 export type FailureReason =
-  'authError' | 'rateLimited' | 'clientError' | 'serverError' | 'contextCanceled' | 'contextDeadlineExceeded' | 'other';
+  | 'authError'
+  | 'rateLimited'
+  | 'clientError'
+  | 'serverError'
+  | 'contextCanceled'
+  | 'contextDeadlineExceeded'
+  | 'other';
 
 /** Maximum wait that a receiver can request. A longer one would delay urgent notifications too much. */
 export const MAX_REQUESTED_WAIT_MS = 300_000;

@@ -85,7 +85,8 @@ export type PublishedMessage = Omit<z.infer<typeof publishRequest>, 'markdown'> 
 };
 
 export type Published =
-  { readonly ok: true; readonly message: PublishedMessage } | { readonly ok: false; readonly error: NtfyError };
+  | { readonly ok: true; readonly message: PublishedMessage }
+  | { readonly ok: false; readonly error: NtfyError };
 
 /** Bytes. Source: ntfy, `DefaultMessageSizeLimit`, `messageTitleSizeLimit` and `messageTagsSizeLimit`. */
 const MAX_BYTES = { message: 4096, title: 1024, tags: 512 };
