@@ -1,11 +1,10 @@
-import { testSeeds } from '@tocsin/common/testing/random-runs';
+import { randomRuns, testSeeds } from '@tocsin/common/testing/random-runs';
 import { explain, runSeed } from './run-trace';
 
-/** Number of traces in a run: `long` with TOCSIN_LONG=1, `quick` in `npm test`, else `all`. */
+/** Number of traces in a run: `long` with TOCSIN_LONG=1, else `randomRuns(all)`. */
 export interface Extent {
   readonly long: number;
   readonly all: number;
-  readonly quick: number;
 }
 
 /** Timeout of a test, ms. */
@@ -17,8 +16,8 @@ const PROGRESS_EVERY = 500;
 /** Traces with faults that show a bug which is not mended yet. Remove a seed when its trace passes. */
 const KNOWN_BUGS: ReadonlyMap<number, string> = new Map();
 
-export function listSeeds({ long, all, quick }: Extent): number[] {
-  return testSeeds(process.env['TOCSIN_LONG'] === '1' ? long : process.env['TOCSIN_TEST_ALL'] === '1' ? all : quick);
+export function listSeeds({ long, all }: Extent): number[] {
+  return testSeeds(process.env['TOCSIN_LONG'] === '1' ? long : randomRuns(all));
 }
 
 /** Throws a report of the first trace that fails. */

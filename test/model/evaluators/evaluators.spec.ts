@@ -6,7 +6,7 @@ describe('evaluators with shared state', () => {
   it(
     'fire when "for" is met, resolve nothing wrongly, and revive nothing, through the queue and its HTTP fallback',
     async () => {
-      const seeds = listSeeds({ long: 3_000, all: 40, quick: 6 });
+      const seeds = listSeeds({ long: 3_000, all: 40 });
       for (const seed of seeds) expect(await checkEvaluators(seed)).toBeNull();
     },
     LIMIT_MS,

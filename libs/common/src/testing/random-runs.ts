@@ -1,5 +1,6 @@
-/** Returns how many random cases a test should try: all if `TOCSIN_TEST_ALL` is 1, and a tenth otherwise. */
+/** Returns how many random cases a test should try: all in `test:all`, half in `test:rest`, and a tenth otherwise. */
 export function randomRuns(all: number): number {
+  if (process.env['TOCSIN_TEST_REST'] === '1') return Math.ceil(all / 2);
   return process.env['TOCSIN_TEST_ALL'] === '1' ? all : Math.ceil(all / 10);
 }
 
