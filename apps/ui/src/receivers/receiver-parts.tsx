@@ -1,4 +1,4 @@
-import type { Integration, Receiver } from '@tocsin/api/receivers';
+import type { Receiver } from '@tocsin/api/receivers';
 import { formatAddress } from '../browser/address';
 import { ChatIcon, MailIcon, PagerIcon, SuppressedIcon, WebhookIcon } from '../components/icons';
 import { StatusText } from '../components/tones';
@@ -26,15 +26,22 @@ export function KindIcon({ kind }: { kind: string }) {
   return ['webhook', 'sns', 'jira'].includes(kind) ? <WebhookIcon /> : <ChatIcon />;
 }
 
-/** Renders a contact method with its last delivery or failure, such as "ntfy 2h ago". */
-export function ContactStatus({ integration: { integration, lastAttempt } }: { integration: Integration }) {
-  const name = formatIntegration(integration);
-  if (lastAttempt === null) return <StatusText tone="plain">{name}</StatusText>;
-  const isFailed = lastAttempt.outcome === 'failed';
-  return (
-    <StatusText tone={isFailed ? 'critical' : 'good'}>
-      {name} {isFailed && 'failed '}
-      <Age at={lastAttempt.at} />
-    </StatusText>
-  );
+/** Renders each contact method with its last delivery or failure, such as "ntfy 2h ago". */
+export function ContactStatuses({ integrations }: Pick<Receiver, 'integrations'>) {
+  return integrations.map(({ integration, lastAttempt }) => {
+    const name = formatIntegration(integration);
+    if (lastAttempt === null)
+      return (
+        <StatusText key={integration} tone="plain">
+          {name}
+        </StatusText>
+      );
+    const isFailed = lastAttempt.outcome === 'failed';
+    return (
+      <StatusText key={integration} tone={isFailed ? 'critical' : 'good'}>
+        {name} {isFailed && 'failed '}
+        <Age at={lastAttempt.at} />
+      </StatusText>
+    );
+  });
 }

@@ -17,14 +17,16 @@ export function quoteToAscii(text: string): string {
 
 /** A code point between single quotes. Source: Go `strconv.QuoteRune`. */
 export function quoteRune(code: number): string {
-  const char = toChar(code);
-  return `'${char === '"' ? char : char === "'" ? "\\'" : char.replace(unprintable, escapeChar)}'`;
+  return quoteChar(toChar(code), unprintable);
 }
 
 /** Like `quoteRune`, with characters beyond ASCII escaped. Source: Go `strconv.QuoteRuneToASCII`. */
 export function quoteRuneToAscii(code: number): string {
-  const char = toChar(code);
-  return `'${char === '"' ? char : char === "'" ? "\\'" : char.replace(beyondAscii, escapeChar)}'`;
+  return quoteChar(toChar(code), beyondAscii);
+}
+
+function quoteChar(char: string, escaped: RegExp): string {
+  return `'${char === '"' ? char : char === "'" ? "\\'" : char.replace(escaped, escapeChar)}'`;
 }
 
 /** Quotes a string as the errors of Go's `time` package do, with an escape for each non-ASCII byte. */

@@ -1,7 +1,7 @@
 import { useSettings } from '../../browser/local-storage.client';
 import { Card, Cell, Item, LimitedList, Row } from '../../components/card';
 import { Avatar } from '../../components/person';
-import { ContactStatus, formatReceiverAddress } from '../../receivers/receiver-parts';
+import { ContactStatuses, formatReceiverAddress } from '../../receivers/receiver-parts';
 import { isFailing, type ReceiverStatus } from '../../receivers/receiver-status';
 import { formatDayAndTime } from '../../time/days';
 import { useNow } from '../../time/times';
@@ -42,9 +42,7 @@ export function Contacts({ people, schedules }: Props) {
             />
             <Cell isBelow>
               <div className={classes.contacts}>
-                {integrations.map((integration) => (
-                  <ContactStatus key={integration.integration} integration={integration} />
-                ))}
+                <ContactStatuses integrations={integrations} />
               </div>
             </Cell>
           </Row>

@@ -15,7 +15,7 @@ import {
   describeCounts,
   sumByHour,
 } from '../../receivers/notification-history';
-import { ContactStatus, ReceiverIcon } from '../../receivers/receiver-parts';
+import { ContactStatuses, ReceiverIcon } from '../../receivers/receiver-parts';
 import {
   describeKinds,
   findLatest,
@@ -96,9 +96,7 @@ function Recipients({ receiver, receiversByName }: ReceiverProps) {
   if (isPerson) {
     return (
       <div className={classes.contacts}>
-        {integrations.map((integration) => (
-          <ContactStatus key={integration.integration} integration={integration} />
-        ))}
+        <ContactStatuses integrations={integrations} />
       </div>
     );
   }

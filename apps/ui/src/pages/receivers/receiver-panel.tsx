@@ -20,7 +20,7 @@ import { NotLoaded } from '../../components/states';
 import { Mark, Note, StatusText } from '../../components/tones';
 import { formatFilterAddress } from '../../filter/filter-params';
 import { clearExpiredPause, describeCounts } from '../../receivers/notification-history';
-import { ContactStatus, ReceiverIcon } from '../../receivers/receiver-parts';
+import { ContactStatuses, ReceiverIcon } from '../../receivers/receiver-parts';
 import {
   formatIntegration,
   type IntegrationStatus,
@@ -134,9 +134,7 @@ function PolicySteps({ steps, receiversByName }: PolicyStepsProps) {
               <b>{name ?? 'No one'}</b>
               {schedule !== null && `${name === null ? ' is' : ','} on call for ${schedule}`}
               <div className={classes.contacts}>
-                {receiver?.integrations.map((one) => (
-                  <ContactStatus key={one.integration} integration={one} />
-                ))}
+                <ContactStatuses integrations={receiver?.integrations ?? []} />
               </div>
             </div>
           </li>
