@@ -90,7 +90,7 @@ class FiringCorrector {
 }
 
 /** Gives a firing that began before the replay its real start, so that its escalation is as far along as it was. */
-function withRecordedStart(firing: Firing, recorded: Firing): Firing {
-  if (firing.replay?.isStartUnknown !== true || recorded.receivedAtMs >= firing.receivedAtMs) return firing;
-  return { ...firing, startsAtMs: recorded.startsAtMs, receivedAtMs: recorded.receivedAtMs };
+function withRecordedStart(firing: Firing, { startsAtMs, receivedAtMs, arrivalOrder }: Firing): Firing {
+  if (firing.replay?.isStartUnknown !== true || receivedAtMs >= firing.receivedAtMs) return firing;
+  return { ...firing, startsAtMs, receivedAtMs, arrivalOrder };
 }

@@ -19,7 +19,7 @@ interface OpenFiring {
 /** A `started` event of one alert. Times are epoch ms. */
 interface Arrival {
   readonly atMs: number;
-  readonly order?: number;
+  readonly arrivalOrder?: number;
   /** When the alert's previous firing timed out. Undefined if it didn't. */
   readonly timedOutAtMs?: number | undefined;
 }
@@ -79,7 +79,7 @@ class FiringCollector {
       for (const fingerprint of fingerprints) {
         this.open(fingerprint).arrivals.push({
           atMs,
-          order: this.arrivalCount++,
+          arrivalOrder: this.arrivalCount++,
           timedOutAtMs: timedOutAtMs?.[fingerprint],
         });
       }
@@ -114,7 +114,7 @@ class FiringCollector {
     const starts = arrivals.filter(({ timedOutAtMs }, index) => {
       return ownIndex === -1 || index <= ownIndex || timedOutAtMs !== undefined;
     });
-    for (const [index, { atMs: receivedAtMs, order }] of starts.entries()) {
+    for (const [index, { atMs: receivedAtMs, arrivalOrder }] of starts.entries()) {
       const next = starts[index + 1];
       const startsAtMs = Math.min(alert.startsAtMs, receivedAtMs);
       const timedOutAtMs = next && (next.timedOutAtMs ?? Math.min(next.atMs, alert.startsAtMs));
@@ -130,7 +130,7 @@ class FiringCollector {
         generatorURL,
         startsAtMs,
         receivedAtMs,
-        arrivalOrder: order,
+        arrivalOrder,
         ...ownEnd,
         noDataChanges: noDataChanges.filter(({ atMs }) => atMs >= receivedAtMs && atMs < ownEnd.endsAtMs),
         replay: null,
