@@ -13,6 +13,7 @@ import { MemorySeries } from '@tocsin/promql-engine/memory-series';
 import { afterAll, describe, expect, it } from 'vitest';
 import { RunningProcess } from '../../support/process';
 import { Prometheus } from '../../support/prometheus';
+import { randomRuns } from '@tocsin/common/testing/random-runs';
 import { seededRandom } from '../../support/random';
 import { COUNTERS, GAUGES, RandomPromql } from '../../support/random-promql';
 import { Started } from '../../support/started';
@@ -24,7 +25,7 @@ const started = new Started();
 afterAll(() => started.stopAll());
 
 const isLong = process.env['TOCSIN_LONG'] === '1';
-const GROUPS = isLong ? 500 : 25;
+const GROUPS = isLong ? 500 : randomRuns(25);
 const RULES = 40;
 const EVALUATIONS = 6;
 const random = seededRandom('random rules', 42);
