@@ -47,7 +47,7 @@ export class OwnAlertsService {
   }
 
   @OnStop('workers', 'built-in alerts')
-  async stop(): Promise<void> {
-    await Promise.all(this.refreshes.map((refresh) => refresh.stop()));
+  stop(): Promise<unknown> {
+    return Promise.all(this.refreshes.map((refresh) => refresh.stop()));
   }
 }

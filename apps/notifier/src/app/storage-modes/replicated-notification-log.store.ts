@@ -78,7 +78,7 @@ export class NotificationReplica {
   }
 
   /**
-   * Limits the number of empty groups to about `max`, by removing the oldest ones that `canDropEarly` allows. It is
+   * Limits the number of empty groups to about `max`, by keeping `max / 2` of those that `canDropEarly` allows. It is
    * cheap to call often, because it scans the groups only after `max / 2` new ones have been added.
    */
   limitEmptyGroups(getGroups: () => { readonly has: (groupId: string) => boolean }, max: number): void {
@@ -86,7 +86,7 @@ export class NotificationReplica {
     if (this.byGroup.size - this.limitedSize < max / 2) return;
     const groups = getGroups();
     const empty = [...this.byGroup].filter(([groupId, records]) => !groups.has(groupId) && canDropEarly(records));
-    // Groups with an escalation are removed last.
+    // The oldest groups are removed first, and those with an escalation last.
     empty.sort(ascending(([, records]) => records.has(ESCALATION)));
     for (const [groupId] of empty.slice(0, -Math.ceil(max / 2))) this.byGroup.delete(groupId);
     this.limitedSize = this.byGroup.size;

@@ -12,7 +12,7 @@ const MAX_LISTED = 5;
 @Injectable()
 export class IgnoredSettingsAlertService {
   /** Fires, extends, or resolves the alert. Never throws; the next refresh tries again. */
-  readonly update;
+  readonly update: () => Promise<void>;
 
   constructor(active: ActiveConfig, ownAlerts: OwnAlertsService, { hostname }: Platform) {
     const labels = { alertname: 'TocsinSettingsIgnored', instance: hostname, severity: 'warning' };

@@ -50,7 +50,7 @@ const SWEPT_PER_WRITE = 8;
 export class DiskNotificationLog implements NotificationLog, FailedNotificationIndex {
   private readonly groups = new Map<string, Map<string, NotificationRecord>>();
   private readonly expiresAtMs = new Map<string, number>();
-  /** The empty groups with an escalation. They are counted separately, so that a flood of others can't displace them. */
+  /** The empty groups that have an escalation. */
   private readonly escalatedIds = new Set<string>();
   /** Keys of all failed notifications. */
   private readonly failedKeys = new Set<string>();
@@ -173,6 +173,7 @@ export class DiskNotificationLog implements NotificationLog, FailedNotificationI
       this.expiresAtMs.delete(groupId);
       this.expiresAtMs.set(groupId, expiresAtMs);
       const records = this.groups.get(groupId) ?? new Map();
+      // Any empty group can displace one without an escalation, but only other escalations can displace an escalation.
       const counted = records.has(ESCALATION) ? this.escalatedIds : this.expiresAtMs;
       const isSurplus = counted.size > this.maxEmptyGroups && canDropEarly(records);
       if (expiresAtMs <= nowMs || isSurplus) this.drop(groupId);

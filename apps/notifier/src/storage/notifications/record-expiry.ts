@@ -29,7 +29,7 @@ const RESOLVED_RESEND_MS = 15 * 60_000;
  * while Prometheus sends them again; otherwise the resolved notification would be lost.
  *
  * An escalation must outlast its pause; otherwise a flapping alert would never get beyond the first step. The limit
- * on empty groups can still remove it earlier, if groups with an escalation alone exceed it (ADR 36).
+ * on empty groups can still remove it earlier, if thousands of empty groups have an escalation (ADR 36).
  */
 export function getEarliestExpiryMs(nowMs: number, records: GroupRecords): number {
   const notifications = [...records.values()].flatMap(({ lastNotified }) => lastNotified ?? []);
