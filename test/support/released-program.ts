@@ -32,7 +32,7 @@ function git(...args: readonly string[]): string {
   }
 }
 
-/** Builds a release with its own packages, in half a minute, and returns the path of its program. */
+/** Builds a release with its own packages, in about a minute, and returns the path of its program. */
 export function buildRelease({ commit }: Release, directory: TempDirectory): string {
   const run = (cwd: string, command: string, ...args: readonly string[]) =>
     execFileSync(command, args, { cwd, stdio: 'inherit' });
@@ -42,8 +42,7 @@ export function buildRelease({ commit }: Release, directory: TempDirectory): str
     // Installing takes most of the time. The build finds our own libraries by tsconfig.json, not there.
     symlinkSync(`${root}/node_modules`, directory.file('node_modules'));
   } else {
-    run(directory.path, 'npm', 'ci', '--omit=dev', '--no-audit', '--no-fund');
-    symlinkSync(`${root}/node_modules/esbuild`, directory.file('node_modules/esbuild'));
+    run(directory.path, 'npm', 'ci', '--no-audit', '--no-fund');
   }
   run(directory.path, process.execPath, 'scripts/build.mjs');
   return directory.file('bin/tocsin');
