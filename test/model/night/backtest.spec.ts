@@ -47,7 +47,17 @@ function calmNight(seed: number): Night {
     // A request that names no alerts means other alerts under another configuration, which no recording can know.
     return event.kind === 'acknowledges' ? { ...event, atMs, isUnnamed: false } : { ...event, atMs };
   });
-  return { ...night, faults: NO_FAULTS, events };
+  return { ...night, faults: NO_FAULTS, events: events.filter((event) => !isOverrideBeforePause(event, events)) };
+}
+
+/**
+ * Returns whether an escalation may pause just after an override. A backtest knows all overrides in advance, so it lacks
+ * the flushes that the real notifier had scheduled without them, and can notice the pause at another time (ADR 46).
+ */
+function isOverrideBeforePause({ kind, atMs }: NightEvent, events: readonly NightEvent[]): boolean {
+  // An alert whose sender is cut off ends within a minute. Flushes are scheduled up to one `group_interval` ahead.
+  const nearby = events.filter((other) => other.atMs > atMs - MINUTE_MS && other.atMs <= atMs + 5 * MINUTE_MS);
+  return kind === 'override' && nearby.some((other) => other.kind === 'resolves' || other.kind === 'silence');
 }
 
 /** Makes alerts fire in the same millisecond, and resolve in another one, as those of one rule do. */
