@@ -12,7 +12,18 @@ import { type Random, randomFrom } from '../../support/random';
 import { LIMIT_MS } from '../many-traces';
 import { NO_FAULTS } from '../world';
 import { addDelaysAndReassignments, isPhone } from './delays-and-reassignments';
-import { MINUTE_MS, type Night, type NightEvent, OWN, PEOPLE, randomNight, ROUTES, SECOND_MS, START_MS } from './night';
+import {
+  CALL_INTERVAL_MS,
+  MINUTE_MS,
+  type Night,
+  type NightEvent,
+  OWN,
+  PEOPLE,
+  randomNight,
+  ROUTES,
+  SECOND_MS,
+  START_MS,
+} from './night';
 import { toPhoneTraits } from './night-cluster';
 import { addRandomOverrides } from './overrides';
 import { type PlayedNight, playNight } from './play-night';
@@ -47,7 +58,10 @@ function calmNight(seed: number): Night {
     // A request that names no alerts means other alerts under another configuration, which no recording can know.
     return event.kind === 'acknowledges' ? { ...event, atMs, isUnnamed: false } : { ...event, atMs };
   });
-  return { ...night, faults: NO_FAULTS, events: events.filter((event) => !isOverrideBeforePause(event, events)) };
+  // For the same reason, a call that waits for its phone's rate limit must not become due together with a flush.
+  const callIntervalMs = CALL_INTERVAL_MS + 1_013;
+  const kept = events.filter((event) => !isOverrideBeforePause(event, events));
+  return { ...night, faults: NO_FAULTS, events: kept, callIntervalMs };
 }
 
 /**
