@@ -17,7 +17,8 @@ export class FakeClock extends SimulatedClock {
   }
 
   override setTimer(delayMs: number, run: () => void): Timer {
-    const timer = { dueMs: this.currentMs + Math.max(0, delayMs), order: this.created++, run };
+    // `Clock.nowMs` promises whole milliseconds, but a delay may have a fraction.
+    const timer = { dueMs: this.currentMs + Math.max(0, Math.ceil(delayMs)), order: this.created++, run };
     this.timers.push(timer);
     return { cancel: () => this.remove(timer) };
   }
