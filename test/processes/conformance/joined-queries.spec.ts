@@ -1,5 +1,6 @@
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { freePort } from '@tocsin/common/testing/free-port';
+import { randomRuns } from '@tocsin/common/testing/random-runs';
 import { DatasourceServers, type ServerRequest } from '@tocsin/evaluator/datasource/datasource-servers.client';
 import { PrometheusClient } from '@tocsin/evaluator/datasource/prometheus.client';
 import { FakeSeriesWriter } from '@tocsin/evaluator/recording/fake-series-writer';
@@ -13,7 +14,6 @@ import { MemorySeries } from '@tocsin/promql-engine/memory-series';
 import { afterAll, describe, expect, it } from 'vitest';
 import { RunningProcess } from '../../support/process';
 import { Prometheus } from '../../support/prometheus';
-import { randomRuns } from '@tocsin/common/testing/random-runs';
 import { seededRandom } from '../../support/random';
 import { COUNTERS, GAUGES, RandomPromql } from '../../support/random-promql';
 import { Started } from '../../support/started';

@@ -9,7 +9,8 @@ const [, , url, pid] = process.argv;
 const EVERY_MS = 50;
 const LIMIT_MS = 30_000;
 
-process.on('disconnect', () => process.exit());
+// `process.send` fails if the test disconnects at the same moment.
+for (const event of ['disconnect', 'error']) process.on(event, () => process.exit());
 
 if (url === undefined) {
   const idle = createServer((_, response) => response.end('OK'));
