@@ -10,7 +10,7 @@ import { planOwnAlert } from './own-alert';
 
 const REFRESH_INTERVAL_MS = 60_000;
 
-/** Keeps a notifier's alerts about itself firing for as long as their problems last. */
+/** Refreshes the built-in alerts that other services register, so that they fire while their problems last. */
 @Injectable()
 export class OwnAlertsService {
   private readonly refreshes: PeriodicTask[] = [];

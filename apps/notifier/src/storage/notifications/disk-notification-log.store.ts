@@ -173,7 +173,7 @@ export class DiskNotificationLog implements NotificationLog, FailedNotificationI
       this.expiresAtMs.delete(groupId);
       this.expiresAtMs.set(groupId, expiresAtMs);
       const records = this.groups.get(groupId) ?? new Map();
-      // Any empty group can displace one without an escalation, but only other escalations can displace an escalation.
+      // Escalations are counted on their own, so that a flood of ordinary groups doesn't end a paused escalation.
       const counted = records.has(ESCALATION) ? this.escalatedIds : this.expiresAtMs;
       const isSurplus = counted.size > this.maxEmptyGroups && canDropEarly(records);
       if (expiresAtMs <= nowMs || isSurplus) this.drop(groupId);
