@@ -2,6 +2,7 @@
 // `-t PATTERN` selects tests by name. `--rest` runs the long suites. `--all` runs every suite with new seeds, then the
 // quick ones on each newer Node.js version. The last line is `N passed, N failed[, N skipped]`. In CI, a program that
 // can't be downloaded fails the run.
+import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -154,12 +155,23 @@ async function runLane({ projects, isBackground = false }, files, directory) {
     TOCSIN_TEST_PORT_RANGE: `${process.pid + (isBackground ? TIMED_WORKERS : 0)}`,
     TOCSIN_TEST_LEFT_OUT: leftOut.join(' '),
   };
-  const [command, ...args] = [...(isBackground ? ['nice', '-n', '10'] : []), VITEST, ...vitestArgs, ...files];
+  const priority = isBackground ? ['nice', '-n', '10'] : [];
+  const policy = projects.includes('timed') ? [] : getBatchPrefix();
+  const [command, ...args] = [...priority, ...policy, VITEST, ...vitestArgs, ...files];
   const { code } = await run(command, args, { show: true, env: laneEnv });
   const report = readJson(laneEnv.TOCSIN_TEST_REPORT) ?? { files: [], hasOtherErrors: true };
   // Vitest can fail without a failing test, as when no file matches.
   const isUnexplained = code !== 0 && !report.files.some(({ isFailed }) => isFailed);
   return isUnexplained ? { ...report, hasOtherErrors: true } : report;
+}
+
+/**
+ * Returns the words that run a command with Linux's batch scheduling, or none if this system doesn't allow it. A thread
+ * that wakes up then doesn't interrupt the running one, which saves about a tenth of the CPU time on busy cores.
+ */
+function getBatchPrefix() {
+  const options = ['--batch', '0'];
+  return spawnSync('chrt', [...options, 'true']).status === 0 ? ['chrt', ...options] : [];
 }
 
 function selectProjects(names) {
