@@ -1,12 +1,12 @@
 // Checks that each project declares exactly the packages that it imports. `--fix` (`npm run sync-packages`) updates the projects'
 // package.json files and package-lock.json instead.
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import rootManifest from '../package.json' with { type: 'json' };
 import { deriveDependencies, describeDifferences } from './lib/declared-packages.mjs';
 import { fail, root } from './lib/process.mjs';
 
 const shouldFix = process.argv.includes('--fix');
 const read = (path) => readFileSync(root + path, 'utf8');
-const rootManifest = JSON.parse(read('package.json'));
 const lock = JSON.parse(read('package-lock.json'));
 const problems = [];
 

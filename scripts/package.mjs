@@ -2,9 +2,10 @@
 import { mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
+import manifest from '../package.json' with { type: 'json' };
 import { root } from './lib/process.mjs';
 import { build } from './lib/setup.mjs';
-import { assembleApplication, ARCHITECTURES, manifest, writeSbom } from './package/application.mjs';
+import { assembleApplication, ARCHITECTURES, writeSbom } from './package/application.mjs';
 import { buildArchive, buildNpmPackage } from './package/archives.mjs';
 import { buildDebianPackage } from './package/debian.mjs';
 

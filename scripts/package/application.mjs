@@ -16,6 +16,8 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+import lock from '../../package-lock.json' with { type: 'json' };
+import manifest from '../../package.json' with { type: 'json' };
 import { fail, root, run } from '../lib/process.mjs';
 import { buildSbom, BUNDLED_DEV_PATHS } from './sbom.mjs';
 
@@ -40,8 +42,6 @@ const RUNTIME_PACKAGES = [
 const NOT_NEEDED = /\.d\.[cm]?ts$|\.map$|\.musl\.node$/;
 
 const START_LIMIT_MS = 120_000;
-
-export const manifest = JSON.parse(readFileSync(`${root}package.json`, 'utf8'));
 
 /** Returns the `dependencies` for a package.json that lists only the runtime packages. */
 export const runtimeDependencies = () =>
@@ -113,7 +113,6 @@ export function copyProgram(directory) {
 
 /** Writes the software bill of materials of the built program. */
 export function writeSbom(path) {
-  const lock = JSON.parse(readFileSync(`${root}package-lock.json`, 'utf8'));
   const sbom = buildSbom(lock, readFileSync(`${root}dist/ui/licenses.md`, 'utf8'));
   writeFileSync(path, `${JSON.stringify(sbom, null, 2)}\n`);
 }
@@ -155,9 +154,8 @@ function removeUnneeded(directory) {
 
 /** Returns the licenses of all bundled packages as Markdown. Packages with the same license text share a section. */
 function collectLicenses() {
-  const packages = JSON.parse(readFileSync(`${root}package-lock.json`, 'utf8')).packages;
   const namesByText = new Map();
-  for (const [path, { version, license, dev, optional, link }] of Object.entries(packages)) {
+  for (const [path, { version, license, dev, optional, link }] of Object.entries(lock.packages)) {
     const isBundled = !(dev || optional || link) || BUNDLED_DEV_PATHS.includes(path);
     if (!path.startsWith('node_modules/') || !isBundled) continue;
     const text = licenseText(`${root}${path}`) ?? `${license} (the package contains no text)`;

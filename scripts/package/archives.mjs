@@ -2,9 +2,10 @@
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import manifest from '../../package.json' with { type: 'json' };
 import { root } from '../lib/process.mjs';
 import { commitTime } from '../lib/revision.mjs';
-import { copyProgram, manifest, runtimeDependencies } from './application.mjs';
+import { copyProgram, runtimeDependencies } from './application.mjs';
 
 /** The GNU tar options that make the archive reproducible. */
 const REPRODUCIBLE_OPTIONS = [

@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import manifest from '../../package.json' with { type: 'json' };
 import { commitTime } from '../lib/revision.mjs';
 import { root } from '../lib/process.mjs';
-import { manifest } from './application.mjs';
 
 /** Debian's names of the architectures. */
 const DEBIAN_ARCHITECTURES = { x64: 'amd64', arm64: 'arm64' };
