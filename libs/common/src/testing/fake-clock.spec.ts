@@ -17,11 +17,13 @@ describe('FakeClock', () => {
     expect(clock.pendingTimers).toBe(1);
   });
 
-  it('stops only at whole milliseconds, and never before a timer is due', () => {
+  it('rounds delays and steps up to whole milliseconds', async () => {
     const clock = new FakeClock(0);
     clock.setTimer(10_000 / 3, () => undefined);
     clock.fireNext(Infinity);
     expect(clock.nowMs()).toBe(3_334);
+    await clock.advance(0.25);
+    expect(clock.nowMs()).toBe(3_335);
   });
 
   it('fires what timers and promises start on the way', async () => {

@@ -54,7 +54,7 @@ export class FakeClock extends SimulatedClock {
 
   /** Fires all timers that become due, each at its own time, and lets promises settle in between. */
   async advance(ms: number): Promise<void> {
-    const targetMs = this.nowMs() + ms;
+    const targetMs = this.nowMs() + Math.ceil(ms);
     await settle();
     while (this.fireNext(targetMs)) await settle();
     this.set(targetMs);
