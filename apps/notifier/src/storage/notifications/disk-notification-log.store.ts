@@ -173,7 +173,7 @@ export class DiskNotificationLog implements NotificationLog, FailedNotificationI
       this.expiresAtMs.delete(groupId);
       this.expiresAtMs.set(groupId, expiresAtMs);
       const records = this.groups.get(groupId) ?? new Map();
-      // Escalations are counted on their own, so that a flood of ordinary groups doesn't end a paused escalation.
+      // Ordinary groups don't count against an escalation, so that a flood of them doesn't end a paused one.
       const counted = records.has(ESCALATION) ? this.escalatedIds : this.expiresAtMs;
       const isSurplus = counted.size > this.maxEmptyGroups && canDropEarly(records);
       if (expiresAtMs <= nowMs || isSurplus) this.drop(groupId);
