@@ -104,8 +104,9 @@ export class RandomPromql {
   private overRange(depth: number): string {
     const [isCounter, isSubquery] = [this.random.integer(0, 1) === 1, this.random.integer(0, 3) === 0];
     const inner = isSubquery ? this.vector(depth - 1) : '';
+    // The 100 ms keep the steps of a nested subquery off the start of its range, which only Prometheus 2 includes.
     const range = isSubquery
-      ? `(${inner})[${this.range()}:${this.random.pick(['', '20s', '1m'])}]`
+      ? `(${inner})[${this.range()}100ms:${this.random.pick(['', '20s', '1m'])}]`
       : `${this.selector(this.random.pick(isCounter ? COUNTERS : GAUGES))}[${this.range()}]${this.modifiers()}`;
     const finiteRange = isSubquery ? range.replace(inner, finite) : range;
     const special = isCounter && !isSubquery ? OF_COUNTERS : OF_GAUGES;
@@ -133,9 +134,11 @@ export class RandomPromql {
   }
 
   private binary(depth: number): string {
-    const [left, right] = [this.vector(depth - 1), this.vector(depth - 1)];
+    const [operand, right] = [this.vector(depth - 1), this.vector(depth - 1)];
     const comparison = this.random.pick(COMPARISONS) + this.random.pick(['', ' bool']);
     const operator = this.random.pick([this.random.pick(ARITHMETIC), comparison]);
+    // The remainder of a huge power depends on its last bit, which Go and JavaScript can round differently.
+    const left = operator === '%' ? `clamp(${operand}, -1e7, 1e7)` : operand;
     const matching = this.random.pick([
       '',
       '',
