@@ -4,7 +4,7 @@ import { anIntegration } from '@tocsin/notifier/app/testing/a-config';
 import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
 import { BacktestRun } from '@tocsin/notifier/insights/backtest/backtest.task';
 import { listSidePages } from '@tocsin/notifier/insights/backtest/comparison';
-import { buildRecording } from '@tocsin/notifier/insights/backtest/recording';
+import { buildRecording, type Recording } from '@tocsin/notifier/insights/backtest/recording';
 import { mapSides } from '@tocsin/notifier/insights/backtest/side';
 import type { Receiver } from '@tocsin/notifier/receivers/receiver.schema';
 import { describe, expect, it } from 'vitest';
@@ -44,6 +44,9 @@ const WAITING_CALL_SEED = 62_417_789;
 
 /** In this night, two alerts of a new group arrive in the same millisecond, and only one is older than `group_wait`. */
 const SIMULTANEOUS_ALERTS_SEED = 1_006_195_431;
+
+/** In this night, a request to unacknowledge finds nothing, but would end an acknowledgement under the other route. */
+const IDLE_UNACKNOWLEDGE_SEED = 56_311_143;
 
 /** Returns a random night in which everything works and the configuration stays as it is. */
 function calmNight(seed: number): Night {
@@ -97,6 +100,19 @@ function listSequels(event: NightEvent, random: Random): NightEvent[] {
   return [{ kind: 'override', atMs: laterMs + event.forMs, ...shift }];
 }
 
+/**
+ * Limits each request to unacknowledge to the alerts that it really affected. Under another configuration, other alerts
+ * can be acknowledged at that moment, and no recording can know what the person would have done about them.
+ */
+function nameUnacknowledgedAlerts(night: Night, { responses }: Recording): Night {
+  const events = night.events.map((event) => {
+    if (event.kind !== 'unacknowledges') return event;
+    const recorded = responses.filter(({ atMs }) => atMs === START_MS + event.atMs).flatMap(({ firings }) => firings);
+    return { ...event, fingerprints: new Set(recorded.map(({ fingerprint }) => fingerprint)) };
+  });
+  return { ...night, events };
+}
+
 /** Returns the same night with another policy, route, and `group_interval`. */
 function changeConfig(night: Night): Night {
   const random = randomFrom(night.seed);
@@ -144,10 +160,12 @@ describe('a backtest of a random night', () => {
       ...testSeeds(randomRuns(isThorough() ? 200 : 30)),
       WAITING_CALL_SEED,
       SIMULTANEOUS_ALERTS_SEED,
+      IDLE_UNACKNOWLEDGE_SEED,
     ]) {
       const night = calmNight(seed);
-      const played = { before: await playNight(night), after: await playNight(changeConfig(night)) };
-      const recording = buildRecording(played.before.history);
+      const before = await playNight(night);
+      const recording = buildRecording(before.history);
+      const played = { before, after: await playNight(changeConfig(nameUnacknowledgedAlerts(night, recording))) };
       const sides = mapSides(played, (one) => ({ config: toFullConfig(one), firings: recording.firings }));
       const period = { fromMs: START_MS, toMs: START_MS + night.endMs };
       const input = { period, zone: UTC, recording, sides, onProgress: () => {} };

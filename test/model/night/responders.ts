@@ -133,7 +133,8 @@ export class Responder {
       return result.kind === 'reassigned';
     }
     if (event.kind === 'unacknowledges') {
-      return typeof (await this.acknowledgements.unacknowledge(groupId, 'dave')) !== 'string';
+      const alerts = event.fingerprints ?? null;
+      return typeof (await this.acknowledgements.unacknowledge(groupId, 'dave', { alerts })) !== 'string';
     }
     const untilMs = event.forMs && this.cluster.world.nowMs + event.forMs;
     const alerts = event.isUnnamed ? null : new Set(event.alerts.map((alert) => fingerprint({ alertname: alert })));
