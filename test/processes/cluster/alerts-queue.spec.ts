@@ -2,6 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { freePort } from '@tocsin/common/testing/free-port';
 import { RemoteStore } from '@tocsin/remote-write/testing/remote-store';
+import { CONSUMER_HEADER, NO_CONSUMER } from '@tocsin/state/queue/alerts.queue';
+import { redisKeys } from '@tocsin/state/redis/redis-keys';
 import { RedisServer } from '@tocsin/state/testing/redis-server';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
@@ -62,10 +64,12 @@ function untilMetric(url: string, series: string, value: number): Promise<unknow
   return waitFor(`${series} of ${url} to be ${value}`, async () => (await metric(url, series)) === value);
 }
 
-function untilShared(notifierUrl: string): Promise<unknown> {
-  return waitFor(`${notifierUrl} to use Redis`, async () => {
-    const response = await fetch(`${notifierUrl}/api/tocsin/v1/cluster`);
-    return ((await response.json()) as { mode?: string }).mode === 'shared';
+/** Waits until a notifier tells evaluators that it reads the queue. Until then, they may post alerts to it (ADR 28). */
+function untilQueueConsumer(notifierUrl: string): Promise<unknown> {
+  return waitFor(`${notifierUrl} to read the queue`, async () => {
+    const headers = { 'content-type': 'application/json' };
+    const response = await fetch(`${notifierUrl}/api/v2/alerts`, { method: 'POST', headers, body: '[]' });
+    return (response.headers.get(CONSUMER_HEADER) ?? NO_CONSUMER) !== NO_CONSUMER;
   });
 }
 
@@ -102,13 +106,24 @@ async function prepareCompose(sink: WebhookSink, datasource: FakeQueryApi) {
     await waitFor('Redis to start', () => redis.output.includes('Ready to accept connections'));
     return redis;
   };
-  return { start, startRedis, toUrl: (name: string) => `http://${toAddress(name)}` };
+  const untilNewHeartbeats = (): Promise<unknown> => {
+    const args = [
+      '-p',
+      `${ports.get('redis')}`,
+      'ZCOUNT',
+      redisKeys('tocsin').instances('notifier'),
+      `${Date.now()}`,
+      '+inf',
+    ];
+    return waitFor('a heartbeat of both notifiers', () => Number(execFileSync('redis-cli', args)) === 2);
+  };
+  return { start, startRedis, untilNewHeartbeats, toUrl: (name: string) => `http://${toAddress(name)}` };
 }
 
 describe.concurrent('alerts from evaluators', () => {
   it('go through BullMQ in docker-compose.yml, arrive while Redis is stopped, and are never stale afterward', async () => {
     const { sink, datasource, problems, untilNotified } = await startSurroundings();
-    const { start, startRedis, toUrl } = await prepareCompose(sink, datasource);
+    const { start, startRedis, untilNewHeartbeats, toUrl } = await prepareCompose(sink, datasource);
     const notifierUrls = ['notifier-1', 'notifier-2'].map(toUrl);
     const evaluatorUrls = ['evaluator-1', 'evaluator-2'].map(toUrl);
     const countAll = async (version: 'queue' | 'v2'): Promise<number> => {
@@ -140,9 +155,19 @@ describe.concurrent('alerts from evaluators', () => {
     problems.delete('first');
     await untilNotified('resolved', 'first');
     const notifiers = [firstNotifier, await start('notifier-2')];
+    for (const url of notifierUrls) await untilQueueConsumer(url);
     await untilBacklogsAreEmpty();
-    expect(await countAll('v2')).toBe(0);
-    expect(await countAll('queue')).toBeGreaterThanOrEqual(2 * GROUP_COUNT);
+    expect(await countAll('queue')).toBeGreaterThanOrEqual(GROUP_COUNT);
+
+    // Once both notifiers have started, alerts take only the queue.
+    const countPosted = () => Promise.all(notifierUrls.map((url) => countReceived(url, 'v2')));
+    const postedAtStart = await countPosted();
+    problems.add('second');
+    await untilNotified('firing', 'second');
+    problems.delete('second');
+    await untilNotified('resolved', 'second');
+    await untilBacklogsAreEmpty();
+    expect(await countPosted()).toEqual(postedAtStart);
 
     // Redis stops with firing alerts in the queue, which resolve before it is back.
     for (const notifier of notifiers) notifier.pause();
@@ -158,14 +183,16 @@ describe.concurrent('alerts from evaluators', () => {
     await untilNotified('resolved', 'during');
     // A notifier can tell that a job is stale only once it has the resolution, which may still be waiting for a retry.
     await untilAllArePosted();
-    for (const url of notifierUrls) {
-      await waitFor(`${url} to get alerts over HTTP`, async () => (await countReceived(url, 'v2')) >= 2 * GROUP_COUNT);
+    for (const [at, url] of notifierUrls.entries()) {
+      const expected = (postedAtStart[at] ?? 0) + 2 * GROUP_COUNT;
+      await waitFor(`${url} to get alerts over HTTP`, async () => (await countReceived(url, 'v2')) >= expected);
       await untilMetric(url, 'alertmanager_dispatcher_aggregation_groups', 0);
     }
 
     const notificationsBefore = sink.accepted.length;
     await startRedis();
-    for (const url of notifierUrls) await untilShared(url);
+    for (const url of notifierUrls) await untilQueueConsumer(url);
+    await untilNewHeartbeats();
     await untilBacklogsAreEmpty();
     problems.add('after');
     await untilNotified('firing', 'after');
@@ -191,6 +218,7 @@ describe.concurrent('alerts from evaluators', () => {
       started.add(startNotifier({ config: toConfig(sink), redis: toPlace('notifier'), flags: [GRACE] })),
       started.add(startNotifier({ config: silent, redis: { url: server.url, prefix: 'other' } })),
     ]);
+    await untilQueueConsumer(own.url);
     // One URL comes from a flag, and the other from prometheus.yml.
     const targets = { static_configs: [{ targets: [new URL(own.url).host] }] };
     const configFile = own.directory.write(
@@ -198,7 +226,7 @@ describe.concurrent('alerts from evaluators', () => {
       JSON.stringify({ alerting: { alertmanagers: [targets] } }),
     );
     const flags = [GRACE, `--config.file=${configFile}`, `--notifier.url=${foreign.url}`];
-    await started.add(
+    const evaluator = await started.add(
       startEvaluator({ rules: RULES, datasourceUrl: datasource.url, redis: toPlace('evaluator'), flags }),
     );
 
@@ -215,7 +243,9 @@ describe.concurrent('alerts from evaluators', () => {
       problems.add(user);
       await untilNotified('firing', user);
       cli(`ACL SETUSER ${user} on`);
-      await untilShared(own.url);
+      await untilQueueConsumer(own.url);
+      // An evaluator reports the depth only while it can reach Redis.
+      await untilMetric(evaluator.evaluatorUrl, 'tocsin_alerts_queue_depth', 0);
     }
   });
 });
