@@ -1,6 +1,6 @@
 import { randomRuns } from '@tocsin/common/testing/random-runs';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { DiskLineLog } from './disk-line-log';
 import type { LargeTable } from './disk-table';
 
@@ -43,6 +43,19 @@ describe('DiskLineLog', () => {
     const current = new Map(names(256).map((name) => [name, 'x'.repeat(40)]));
     open(table, current).write([...current.keys()]);
     expect(table.puts).toBe(1);
+  });
+
+  it('encodes a text once for each write, even if that write compacts the log', () => {
+    const table = new FakeTable();
+    const current = new Map(['a', ...names(3)].map((name) => [name, 'text']));
+    const getText = vi.spyOn(current, 'get');
+    const log = open(table, current);
+    log.write(['a', ...names(3)]);
+    log.write(['a']);
+    getText.mockClear();
+    log.write(names(3));
+    expect(getText.mock.calls.flat()).toEqual(names(3));
+    expect(table.lines).toBe(4);
   });
 
   it('cuts long lines into records', () => {
