@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { addCount, getOrAdd } from '@tocsin/common/collections';
 import { compareBytes } from '@tocsin/go/text/strings';
 import { type Labels, formatLabelSet, sortedNames } from '@tocsin/labels/label-set';
@@ -177,7 +177,7 @@ function childHashes(children: readonly Shape[], parent: string): Map<Shape, str
 
 /** Hashes the parts to 16 hex digits. They are joined with NUL, which can't occur in them because JSON escapes it. */
 export function hashParts(...parts: readonly string[]): string {
-  return createHash('sha256').update(parts.join('\0')).digest('hex').slice(0, 16);
+  return hash('sha256', parts.join('\0')).slice(0, 16);
 }
 
 /** The minimum number of child routes for which an index is faster than testing all of them. */
@@ -200,10 +200,7 @@ function childrenToTest(route: Route, labels: Labels): readonly Route[] {
 /** Returns a group's ID: 24 hex digits of a hash of the route's ID and the group labels. */
 export function groupId(route: Pick<Route, 'id'>, groupLabels: Labels): string {
   const pairs = sortedNames(groupLabels).map((name) => [name, groupLabels[name]]);
-  return createHash('sha256')
-    .update(JSON.stringify([route.id, pairs]))
-    .digest()
-    .toString('hex', 0, 12);
+  return hash('sha256', JSON.stringify([route.id, pairs]), 'buffer').toString('hex', 0, 12);
 }
 
 /**
@@ -219,5 +216,5 @@ export function groupKey(route: Pick<Route, 'key'>, groupLabels: Labels): string
  * `notify.Key.Hash`.
  */
 export function hashGroupKey(key: string): string {
-  return createHash('sha256').update(key).digest('hex');
+  return hash('sha256', key);
 }

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { Arm, Claim, NextDue } from '@tocsin/state/due-queue/due-queue';
 import type { FailedNotification, NotificationRecord } from './notification-record';
 
@@ -91,7 +91,7 @@ export interface FailedNotificationEntry {
 
 /** Returns a failed notification's ID for the API and CLI: the group ID and a short hash of the integration key. */
 export function toFailedNotificationId(groupId: string, integration: string): string {
-  return `${groupId}-${createHash('sha256').update(integration).digest('hex').slice(0, 8)}`;
+  return `${groupId}-${hash('sha256', integration).slice(0, 8)}`;
 }
 
 /** Extracts the group ID from a failed notification's ID. Returns '' if the ID is malformed. */
