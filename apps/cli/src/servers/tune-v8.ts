@@ -15,6 +15,9 @@ const FLAGS = [
   // V8 would optimize undici's HTTP parser during the first notifications, which costs more than it ever saves.
   '--no-wasm-dynamic-tiering',
   '--no-wasm-tier-up',
+  // By default, V8 fully optimizes a function after about 3,000 calls. In a burst of notifications, many functions
+  // reach that threshold, but the burst ends before optimizing them pays off.
+  '--invocation-count-for-turbofan=30000',
 ];
 
 /**
