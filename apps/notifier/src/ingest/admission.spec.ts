@@ -10,7 +10,6 @@ import { GroupIndex } from '../dispatch/groups';
 import { buildRouteTree, type RouteSpec } from '../routing/route';
 import { FakeAlertStore } from '../storage/alerts/fake-alert-store';
 import { getBudgetBytes } from '../storage/alerts/memory-budget';
-import { estimateAlertBytes } from '../storage/alerts/memory-usage';
 import { IngestAlertsService } from './ingest-alerts.service';
 import { MemoryBudgetService } from './memory-budget.service';
 import { anAlertLimit } from './testing/an-alert-limit';
@@ -149,11 +148,6 @@ describe('the memory budget', () => {
     expect(few.store.stored.size / many.store.stored.size).toBeCloseTo(3, 0);
   });
 
-  it('counts two bytes for each character of a text that is not Latin-1', () => {
-    const getBytes = (text: string) => estimateAlertBytes(anAlert({}, { annotations: { text } }));
-    expect(getBytes(`€${LONG_TEXT}`) - getBytes(`é${LONG_TEXT}`)).toBe(LONG_TEXT.length + 1);
-  });
-
   it('counts the alerts of requests that are still being stored', async () => {
     const { store, ingest, getUsedShare } = setUp();
     store.beforeCommit = () => new Promise((resolve) => setImmediate(resolve));
@@ -180,6 +174,15 @@ describe('a stored alert of a flood', () => {
   const labels = { alertname: 'Flood', team: 'shop' };
   const later = { updatedAtMs: NOW_MS + 60_000, endsAtMs: NOW_MS + 2 * HOUR_MS };
   const old = { summary: 'old' };
+
+  it('resolves for its reason, but without details that do not fit', async () => {
+    const { store, ingest } = setUp();
+    await ingest([anAlert(labels), ...oneName()]);
+    const resolution = { because: 'no-data', value: LONG_TEXT, continuedBy: { LONG_TEXT } } as const;
+    const update = anAlert(labels, { endsAtMs: NOW_MS, resolution });
+    expect(await ingest([update])).toBeNull();
+    expect(store.stored.get(update.fingerprint)?.resolution).toEqual({ because: 'no-data' });
+  });
 
   it.each<[string, Labels, Partial<Alert>, Labels]>([
     ['is refreshed', old, { ...later, annotations: old }, old],

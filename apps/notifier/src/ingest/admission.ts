@@ -89,7 +89,10 @@ export function releaseMemory({ alerts, groups }: Pick<AdmissionState, 'alerts' 
   else groups.reserve(stored);
 }
 
-/** Returns the received updates of these stored alerts, each with the stored annotations and generator URL. */
+/**
+ * Returns the received updates of these stored alerts, each with the stored annotations and generator URL, and without
+ * the details of its resolution.
+ */
 function keepTexts(received: readonly Alert[], storedByFingerprint: ReadonlyMap<string, Alert>): Alert[] {
   return received.flatMap((alert) => {
     const stored = storedByFingerprint.get(alert.fingerprint);
@@ -97,6 +100,7 @@ function keepTexts(received: readonly Alert[], storedByFingerprint: ReadonlyMap<
     // The update still decides whether the alert has data. Otherwise, a timeout could be reported as resolved.
     const { [NO_DATA]: reason = NO_DATA_WITHOUT_REASON, ...others } = stored.annotations;
     const annotations = hasNoData(alert) ? { ...others, [NO_DATA]: reason } : others;
-    return { ...alert, annotations, generatorURL: stored.generatorURL };
+    const resolution = alert.resolution && { because: alert.resolution.because };
+    return { ...alert, annotations, generatorURL: stored.generatorURL, resolution };
   });
 }

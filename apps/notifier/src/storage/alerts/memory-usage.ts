@@ -1,5 +1,6 @@
 // Estimates the memory that alerts and groups need, including their notifications (ADR 36).
 import { addCount } from '@tocsin/common/collections';
+import { estimateTextBytes } from '@tocsin/common/text';
 import type { Alert } from '@tocsin/labels/alert';
 import type { Labels } from '@tocsin/labels/label-set';
 
@@ -8,6 +9,9 @@ const ALERT_BYTES = 700;
 
 /** The bytes of a label or an annotation besides its characters. */
 const PAIR_BYTES = 48;
+
+/** The bytes of a timestamp in a list. */
+const TIME_BYTES = 8;
 
 /** The bytes of a group's index entries and timer. */
 const GROUP_BYTES = 2_000;
@@ -21,12 +25,13 @@ const GROUP_BYTES_PER_INTEGRATION = 3_000;
  */
 const INTEGRATIONS_PER_COPY = 4;
 
-/** V8 stores a string with two bytes per character if any of its characters is outside Latin-1. */
-const TWO_BYTE_CHARACTER = /[\u0100-\uffff]/;
-
-/** Returns the estimated bytes of one copy of an alert. */
-export function estimateAlertBytes(alert: Pick<Alert, 'labels' | 'annotations' | 'generatorURL'>): number {
-  return ALERT_BYTES + estimateBytes(alert.labels) + estimateBytes(alert.annotations) + alert.generatorURL.length;
+/** Returns the estimated bytes of one copy of an alert. It must count every stored field whose size can vary. */
+export function estimateAlertBytes({ labels, annotations, generatorURL, resolution, returnsAtMs }: Alert): number {
+  let bytes = ALERT_BYTES + estimateBytes(labels) + estimateBytes(annotations) + estimateTextBytes(generatorURL);
+  if (resolution?.value !== undefined) bytes += estimateTextBytes(resolution.value);
+  if (resolution?.continuedBy !== undefined) bytes += estimateBytes(resolution.continuedBy);
+  if (returnsAtMs !== undefined) bytes += TIME_BYTES * returnsAtMs.length;
+  return bytes;
 }
 
 /** Returns how many times an alert counts in a group whose receiver has this many integrations. */
@@ -41,10 +46,7 @@ export function estimateGroupBytes(groupLabels: Labels, integrations: number): n
 
 function estimateBytes(labels: Labels): number {
   let bytes = 0;
-  for (const name in labels) {
-    const value = labels[name]!;
-    bytes += PAIR_BYTES + name.length + value.length * (1 + Number(TWO_BYTE_CHARACTER.test(value)));
-  }
+  for (const name in labels) bytes += PAIR_BYTES + estimateTextBytes(name) + estimateTextBytes(labels[name]!);
   return bytes;
 }
 

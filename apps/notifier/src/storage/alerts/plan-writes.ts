@@ -2,6 +2,7 @@ import { splitBySize } from '@tocsin/common/collections';
 import { isImplausiblyInFuture } from '@tocsin/common/time/set-back';
 import type { TextMap } from '@tocsin/go/maps';
 import { type Alert, alertFields, type AlertFields, isResolved } from '@tocsin/labels/alert';
+import { NO_LABELS } from '@tocsin/labels/label-set';
 import type { AlertView, AlertWrite, StoredAlert } from './alert-store';
 import { trackReturns } from './recent-firings';
 import { determineResolution } from './why-resolved';
@@ -204,8 +205,9 @@ const PAIR_BYTES = 6;
 /** Estimates the size from the number of characters. Non-ASCII text takes up to three times as many bytes. */
 function estimatedBytes(write: AlertWrite): number {
   if (write.kind !== 'store') return FIXED_BYTES;
-  const { labels, annotations, generatorURL } = write.alert;
-  return 2 * FIXED_BYTES + generatorURL.length + textLength(labels) + textLength(annotations);
+  const { labels, annotations, generatorURL, resolution } = write.alert;
+  const resolutionLength = (resolution?.value?.length ?? 0) + textLength(resolution?.continuedBy ?? NO_LABELS);
+  return 2 * FIXED_BYTES + generatorURL.length + textLength(labels) + textLength(annotations) + resolutionLength;
 }
 
 function textLength(texts: TextMap): number {
