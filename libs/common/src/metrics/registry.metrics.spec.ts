@@ -1,12 +1,12 @@
 import { Gauge } from 'prom-client';
 import { describe, expect, it } from 'vitest';
 import { toMetricDocRow, documentedMetrics } from '../testing/metrics-doc';
-import { errorMetrics, joinMetrics, MetricsRegistry, scrapeMetrics } from './registry.metrics';
+import { errorMetrics, faultMetrics, joinMetrics, MetricsRegistry, scrapeMetrics } from './registry.metrics';
 
 describe('scrapeMetrics', () => {
   it('are all documented, and no others', () => {
     expect(documentedMetrics('Every application')).toEqual(
-      Object.values({ ...scrapeMetrics, ...errorMetrics }).map(toMetricDocRow),
+      Object.values({ ...scrapeMetrics, ...errorMetrics, ...faultMetrics }).map(toMetricDocRow),
     );
   });
 

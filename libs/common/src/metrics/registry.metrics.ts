@@ -109,6 +109,15 @@ export const errorMetrics = {
   unhandled: counter('tocsin_unhandled_errors_total', 'Unhandled errors in background work. Above 0, restart Tocsin.'),
 } as const;
 
+/** The metric of a cluster member that reports a fault. `component` is `notifier` or `evaluator`. */
+export const faultMetrics = {
+  failing: gauge(
+    'tocsin_instance_failing',
+    'Whether this notifier or evaluator fails at work that another instance is doing instead.',
+    ['component'],
+  ),
+} as const;
+
 /** Merges several texts in the exposition format, keeping one `HELP` and `TYPE` line per metric family. */
 export function joinMetrics(texts: readonly string[]): string {
   const families = new Map<string, string>();

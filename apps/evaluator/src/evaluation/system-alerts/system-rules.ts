@@ -1,6 +1,7 @@
 import { type Result, toFailure } from '@tocsin/go/failure';
 import { quote } from '@tocsin/go/text/quote';
-import { describeRestartAlert } from '@tocsin/state/instance/member-report';
+import type { Labels } from '@tocsin/labels/label-set';
+import { describeFaultAlert, describeRestartAlert } from '@tocsin/state/instance/member-report';
 import { createTemplates } from '../../rules/compile-rules';
 import { type AlertingRule, createEmptyGroup, type RuleGroup, createRuleIds } from '../../rules/rule-group';
 import { RuleTemplates } from '../../rules/rule-template';
@@ -12,6 +13,8 @@ interface SystemAlert {
   readonly forMs: number;
   readonly summary: string;
   readonly description: string;
+  /** Labels in addition to `LABELS`. */
+  readonly labels?: Labels;
   /** Whether `--rules.system-alerts=default` selects it. */
   readonly isDefault: boolean;
 }
@@ -81,6 +84,16 @@ const SYSTEM_ALERTS = {
     ...describeRestartAlert('evaluator', '{{ $labels.instance }}'),
     isDefault: true,
   },
+  TocsinInstanceFailing: {
+    series: 'tocsin_instance_failing',
+    forMs: 0,
+    ...describeFaultAlert('evaluator', '{{ $labels.instance }}', {
+      task: '{{ $labels.task }}',
+      error: '{{ $labels.reason }}',
+    }),
+    labels: { task: '' },
+    isDefault: true,
+  },
 } as const satisfies Readonly<Record<string, SystemAlert>>;
 
 export type SystemAlertName = keyof typeof SYSTEM_ALERTS;
@@ -118,7 +131,8 @@ export function createSystemGroup(names: readonly SystemAlertName[]): RuleGroup 
   const ids = createRuleIds(names.map((name) => ({ kind: 'alerting', name, labels: LABELS })));
   const templates = new RuleTemplates();
   const rules = names.map((name, at): AlertingRule => {
-    const { series, forMs, summary, description } = SYSTEM_ALERTS[name];
+    const { series, forMs, summary, description, labels: ownLabels }: SystemAlert = SYSTEM_ALERTS[name];
+    const labels = { ...LABELS, ...ownLabels };
     const annotations = { summary, description };
     return {
       kind: 'alerting',
@@ -127,9 +141,9 @@ export function createSystemGroup(names: readonly SystemAlertName[]): RuleGroup 
       expr: series,
       isVector: true,
       reads: [],
-      labels: LABELS,
+      labels,
       annotations,
-      labelTemplates: createTemplates(LABELS, templates),
+      labelTemplates: createTemplates(labels, templates),
       annotationTemplates: createTemplates(annotations, templates),
       forMs,
       keepFiringForMs: 0,
