@@ -30,21 +30,24 @@ export const TOCSIN_EVALUATOR: EvaluatorTarget = {
 };
 
 export function createVmalertTarget(program: string): EvaluatorTarget {
-  return { name: 'vmalert', start: (rules, stubUrl) => startVmalert(program, rules, stubUrl) };
+  return {
+    name: 'vmalert',
+    start: (rules, stubUrl) =>
+      startVmalert(program, rules, [
+        ...['datasource', 'notifier', 'remoteWrite'].map((name) => `-${name}.url=${stubUrl}`),
+        '-rule.resendDelay=1m',
+        '-remoteWrite.maxQueueSize=1000000',
+      ]),
+  };
 }
 
-async function startVmalert(program: string, rules: string, stubUrl: string): Promise<Evaluator> {
+/** Starts vmalert with the text of a rule file, and waits until it is ready. */
+export async function startVmalert(program: string, rules: string, flags: readonly string[]): Promise<Evaluator> {
   const directory = new TempDirectory();
   const address = `127.0.0.1:${await freePort()}`;
   const process = await RunningProcess.spawn({
     command: program,
-    args: [
-      `-rule=${directory.write('rules.yml', rules)}`,
-      `-httpListenAddr=${address}`,
-      ...['datasource', 'notifier', 'remoteWrite'].map((name) => `-${name}.url=${stubUrl}`),
-      '-rule.resendDelay=1m',
-      '-remoteWrite.maxQueueSize=1000000',
-    ],
+    args: [`-rule=${directory.write('rules.yml', rules)}`, `-httpListenAddr=${address}`, ...flags],
   });
   const isReady = async () => (await fetch(`http://${address}/health`)).ok;
   await waitFor('vmalert to be ready', isReady, { limitMs: START_LIMIT_MS });

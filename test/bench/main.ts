@@ -3,6 +3,7 @@ import { allGoals } from './all-goals';
 import { backtest } from './backtest';
 import { commands } from './commands';
 import { runComparison } from './comparison/run-comparison';
+import { runFaults } from './faults/run-faults';
 import { groups } from './groups';
 import { idle } from './idle';
 import { ingest } from './ingest';
@@ -27,7 +28,7 @@ import { runStorms } from './storm/run-storms';
 import { targets } from './target';
 import { templates } from './templates';
 
-const RUNS: Record<Exclude<Bench, 'sizing' | 'storm'>, BenchRun> = {
+const RUNS: Record<Exclude<Bench, 'sizing' | 'storm' | 'faults'>, BenchRun> = {
   ingest,
   groups,
   read,
@@ -58,6 +59,7 @@ async function main(): Promise<void> {
   const { bench } = options;
   if (bench === 'sizing') return runSizing(options, progress);
   if (bench === 'storm') return runStorms(options, progress);
+  if (bench === 'faults') return runFaults(options, progress);
   if (bench === null) {
     await runComparison(options, progress);
     if (options.all && options.only === null) await runOtherGoals(options);

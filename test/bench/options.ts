@@ -3,6 +3,7 @@ import { parseArgs } from 'node:util';
 const BENCHES = [
   'sizing',
   'storm',
+  'faults',
   'ingest',
   'groups',
   'read',
@@ -45,7 +46,7 @@ export interface BenchOptions {
   runs: number | null;
   /** Multiplies the number of alerts, groups, silences, rules, and series in the comparison, `sizing`, and `storm`. */
   scale: number;
-  /** The workloads of the comparison, or the storms. Null for all of them. */
+  /** The workloads of the comparison, the storms, or the faults. Null for all of them. */
   only: readonly string[] | null;
   /** The programs that the storms run against. Null for all of them. */
   programs: readonly string[] | null;
@@ -53,6 +54,8 @@ export interface BenchOptions {
   hard: boolean;
   /** The memory limit of each process in a storm. */
   memoryMib: number;
+  /** How many scenarios of `faults` run at the same time. */
+  parallel: number;
   /** Write the results into the documentation. */
   write: boolean;
   /** Run the load only on the peer. */
@@ -91,6 +94,7 @@ This takes about eight minutes on two idle cores.
 Other benchmarks: npm run bench -- BENCH [options]
   sizing    memory and CPU time for each number of alerts, groups, rules, and series; takes --scale and --write
   storm     whether other alerts are notified on time during a flood, beside Alertmanager; about 15 minutes
+  faults    lost, late, and repeated notifications while a replica or Redis fails, beside the peers; about 8 minutes
   ingest    POST /api/v2/alerts: first send, and re-sends with a later endsAt
   groups    groups due at the same time, each with one notification to a webhook
   read      GET /api/v2/alerts
@@ -134,6 +138,11 @@ Options of storm, which also takes --peer PATH, --scale, and --write
   --programs NAME,… tocsin, redis, alertmanager
   --memory MIB      the memory limit of each process. Default 1024
   --hard            add 1 000 silences, an inhibition rule, an open web UI, and a kill -9
+
+Options of faults, which also takes --peer PATH, --vmalert PATH, and --write
+  --only NAME,…     none, queries-rejected, queries-dropped, scrapes-dropped, revoked-secret, hanging, two-of-three,
+                    slow-receiver, redis-restart, redis-flapping, redis-full, redis-hovering, redis-slow, redis-split
+  --parallel N      how many scenarios run at the same time. Default 7
 `;
 
 /** Parses the command line. Throws an error with a message for the user. */
@@ -152,6 +161,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
       programs: { type: 'string' },
       hard: { type: 'boolean', default: false },
       memory: { type: 'string', default: '1024' },
+      parallel: { type: 'string', default: '7' },
       write: { type: 'boolean', default: false },
       'peer-only': { type: 'boolean', default: false },
       redis: { type: 'boolean', default: false },
@@ -175,9 +185,12 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
   const scale = Number(values.scale);
   if (!(scale > 0 && scale <= 10)) throw new Error(`--scale: "${values.scale}" is not a number above 0 and up to 10`);
   const isComplete = values.only === undefined && values.programs === undefined && !values.hard;
-  const hasGuide = bench === 'sizing' || (isComplete && (bench === undefined || bench === 'storm'));
+  const hasGuide =
+    bench === 'sizing' || (isComplete && (bench === undefined || bench === 'storm' || bench === 'faults'));
   if (values.write && !hasGuide)
-    throw new Error('--write works only for the complete comparison, the complete table of storms, and sizing');
+    throw new Error(
+      '--write works only for the complete comparison, the complete tables of storms and faults, and sizing',
+    );
   return {
     bench: bench ?? null,
     peer: values.peer !== undefined,
@@ -191,6 +204,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
     programs: values.programs?.split(',') ?? null,
     hard: values.hard,
     memoryMib: numbers('--memory', values.memory, 65_536, 128)[0]!,
+    parallel: numbers('--parallel', values.parallel, 100)[0]!,
     write: values.write,
     peerOnly: values['peer-only'],
     redis: values.redis,
@@ -204,6 +218,20 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
     connections: numbers('--connections', values.connections, 256)[0] ?? 4,
     json: values.json,
   };
+}
+
+/** Returns the items with these names, or all items if `names` is null. Throws if a name is unknown. */
+export function selectByName<Item extends { name: string }>(
+  flag: string,
+  items: readonly Item[],
+  names: readonly string[] | null,
+): readonly Item[] {
+  if (names === null) return items;
+  return names.map((name) => {
+    const item = items.find((one) => one.name === name);
+    if (item) return item;
+    throw new Error(`${flag}: "${name}" is not one of ${items.map((one) => one.name).join(', ')}`);
+  });
 }
 
 /** Rewrites `--peer` and `--peer PATH` as `--peer=` and `--peer=PATH`, because `parseArgs` has no optional values. */

@@ -6,10 +6,15 @@ import { type BenchOptions } from './options';
 /** The names of the official release and of Debian's package. */
 const ALERTMANAGER_COMMANDS = ['alertmanager', 'prometheus-alertmanager'];
 
-/** Returns the program that `--peer` names, or else the first Alertmanager on the PATH. Throws if there is none. */
-export function findAlertmanager({ alertmanager }: BenchOptions): string {
-  const found = alertmanager ?? ALERTMANAGER_COMMANDS.find(canRun);
-  if (found === undefined) throw new Error('there is no Alertmanager on the PATH; name one with --peer PATH');
+/** Returns the program that `--peer` names, or else the first Alertmanager on the PATH. Null if there is none. */
+export function lookUpAlertmanager({ alertmanager }: BenchOptions): string | null {
+  return alertmanager ?? ALERTMANAGER_COMMANDS.find(canRun) ?? null;
+}
+
+/** Returns the same program as `lookUpAlertmanager`, but throws if there is none. */
+export function findAlertmanager(options: BenchOptions): string {
+  const found = lookUpAlertmanager(options);
+  if (found === null) throw new Error('there is no Alertmanager on the PATH; name one with --peer PATH');
   return found;
 }
 

@@ -17,12 +17,14 @@ export interface PrometheusOptions {
   /** Host:port of Alertmanagers it sends its alerts to. */
   alertmanagers?: readonly string[];
   externalLabels?: Readonly<Record<string, string>>;
+  /** Defaults to `1s`. Prometheus's own default is `1m`. */
+  resendDelay?: string;
   flags?: readonly string[];
 }
 
 /** Debian's Prometheus. */
 export class Prometheus {
-  private process!: RunningProcess;
+  process!: RunningProcess;
 
   private constructor(
     private readonly address: string,
@@ -40,6 +42,7 @@ export class Prometheus {
       remoteWrite = [],
       alertmanagers = [],
       externalLabels = {},
+      resendDelay = '1s',
       flags = [],
     } = options;
     const directory = new TempDirectory();
@@ -54,7 +57,7 @@ export class Prometheus {
     const args = [
       `--config.file=${directory.write('prometheus.yml', JSON.stringify(config))}`,
       `--storage.tsdb.path=${directory.file('data')}`,
-      '--rules.alert.resend-delay=1s',
+      `--rules.alert.resend-delay=${resendDelay}`,
       ...flags,
     ];
     const prometheus = new Prometheus(`127.0.0.1:${await freePort()}`, args, directory, config);

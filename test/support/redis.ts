@@ -30,15 +30,7 @@ export async function startRedis(): Promise<TestRedis> {
 export async function startOwnRedis(flags: readonly string[] = ['--appendonly', 'no']): Promise<TestRedis> {
   const directory = new TempDirectory();
   const port = await freePort();
-  const server = await RunningProcess.spawn({
-    command: 'redis-server',
-    args: ['--bind', '127.0.0.1', '--port', `${port}`, '--dir', directory.path, '--save', '', ...flags],
-  });
-  await waitFor(
-    () => `redis-server; it printed:\n${server.output}`,
-    () => server.output.includes('Ready to accept connections'),
-    { everyMs: 10 },
-  );
+  const server = await startRedisProcess(port, directory, flags);
   return {
     url: `redis://127.0.0.1:${port}`,
     prefix: uniquePrefix(),
@@ -48,6 +40,24 @@ export async function startOwnRedis(flags: readonly string[] = ['--appendonly', 
       await directory.stop();
     },
   };
+}
+
+/** Starts `redis-server` with its data in a directory, and waits until it accepts connections. */
+export async function startRedisProcess(
+  port: number,
+  directory: TempDirectory,
+  flags: readonly string[],
+): Promise<RunningProcess> {
+  const server = await RunningProcess.spawn({
+    command: 'redis-server',
+    args: ['--bind', '127.0.0.1', '--port', `${port}`, '--dir', directory.path, '--save', '', ...flags],
+  });
+  await waitFor(
+    () => `redis-server; it printed:\n${server.output}`,
+    () => server.output.includes('Ready to accept connections'),
+    { everyMs: 10 },
+  );
+  return server;
 }
 
 function uniquePrefix(): string {

@@ -1,7 +1,7 @@
 /** `npm run bench -- storm`: the table of storms in docs/performance.md. */
 import { formatBytes, formatCount, formatFigure, formatMarkdownTable, writeBlocks } from '../figures';
 import { MIB } from '../measure';
-import { type BenchOptions } from '../options';
+import { type BenchOptions, selectByName } from '../options';
 import { describeMachine, describeProgram, describeTocsin, findAlertmanager } from '../programs';
 import { CONTENDERS } from './contenders';
 import { measureStorm, type StormResult } from './measure-storm';
@@ -21,8 +21,8 @@ const HEADER = [
 
 /** Runs each storm against each program, and prints a Markdown table. Throws at the end if a run couldn't be measured. */
 export async function runStorms(options: BenchOptions, progress: (text: string) => void): Promise<void> {
-  const storms = select('--only', listStorms(options.scale), options.only);
-  const contenders = select('--programs', CONTENDERS, options.programs);
+  const storms = selectByName('--only', listStorms(options.scale), options.only);
+  const contenders = selectByName('--programs', CONTENDERS, options.programs);
   const notes = describeSetup(
     options,
     contenders.map(({ name }) => name),
@@ -54,16 +54,6 @@ export async function runStorms(options: BenchOptions, progress: (text: string) 
     progress(`updated ${GUIDE}`);
   }
   if (failures.length > 0) throw new Error(`some runs failed:\n${failures.join('\n')}`);
-}
-
-/** Returns the items with these names, or all items if `names` is null. Throws if a name is unknown. */
-function select<Item extends { name: string }>(flag: string, items: readonly Item[], names: readonly string[] | null) {
-  if (names === null) return items;
-  return names.map((name) => {
-    const item = items.find((one) => one.name === name);
-    if (item) return item;
-    throw new Error(`${flag}: "${name}" is not one of ${items.map((one) => one.name).join(', ')}`);
-  });
 }
 
 function describeSetup(options: BenchOptions, contenders: readonly string[]): string[] {
