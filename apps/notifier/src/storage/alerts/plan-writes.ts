@@ -182,7 +182,11 @@ function join(older: Alert, younger: Alert, nowMs: number): Alert {
  */
 function isOlderEndKept(older: Alert, younger: Alert, nowMs: number): boolean {
   if (older.endsAtMs <= younger.endsAtMs || isImplausiblyInFuture(older.updatedAtMs, nowMs)) return false;
-  return isResolved(younger, nowMs) ? isResolved(older, nowMs) : !older.timeout;
+  if (!isResolved(younger, nowMs)) return !older.timeout;
+  // A resolution that waited for Redis must replace an end that has passed meanwhile. Otherwise, the alert would seem to
+  // have timed out during the outage, and would be extended and fire again.
+  const isResolution = isResolved(younger, younger.updatedAtMs);
+  return isResolved(older, isResolution ? Math.min(nowMs, younger.updatedAtMs) : nowMs);
 }
 
 /** The maximum number of writes in one commit. */
