@@ -27,6 +27,11 @@ export function isRedisRejecting(error: unknown): boolean {
   return error instanceof Error && TEMPORARY_ERRORS.test(error.message);
 }
 
+/** Returns whether Redis rejected a command because it has reached `maxmemory`. */
+export function isRedisOutOfMemory(error: Error): boolean {
+  return TEMPORARY_ERRORS.exec(error.message)?.[2] === 'OOM';
+}
+
 /** Returns whether a command failed because an ACL denies it or the server doesn't support it. */
 export function isRedisCommandDenied(error: unknown): boolean {
   return error instanceof Error && !isRedisRejecting(error) && FORBIDDEN_ERRORS.test(error.message);

@@ -1,6 +1,10 @@
 import { getOrAdd } from '@tocsin/common/collections';
 import { callListeners } from '@tocsin/common/errors/isolate';
-import { isRedisCommandDenied, describeConnectionError } from '@tocsin/common/errors/redis-unreachable';
+import {
+  isRedisCommandDenied,
+  isRedisOutOfMemory,
+  describeConnectionError,
+} from '@tocsin/common/errors/redis-unreachable';
 import type { Log } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { RedisClient } from './lua-command.loader';
@@ -41,6 +45,7 @@ export class RedisConnection {
   private readonly disconnected = new Set<RedisClient>();
   private readonly reasons = new Set<string>();
   private readonly forbiddenListeners: (() => void)[] = [];
+  private readonly outOfMemoryListeners: (() => void)[] = [];
 
   constructor(private readonly options: RedisConnectionOptions) {
     this.commands = this.connect({
@@ -80,6 +85,11 @@ export class RedisConnection {
   /** Calls `listener` when Redis does not allow a command, on any connection. */
   onForbidden(listener: () => void): void {
     this.forbiddenListeners.push(listener);
+  }
+
+  /** Calls `listener` when Redis rejects a command for lack of memory, on any connection. */
+  onOutOfMemory(listener: () => void): void {
+    this.outOfMemoryListeners.push(listener);
   }
 
   /** Closes all connections. Running commands fail. */
@@ -130,6 +140,7 @@ export class RedisConnection {
     let searchedAtMs = -Infinity;
     return (error) => {
       if (isRedisCommandDenied(error)) callListeners(this.forbiddenListeners);
+      if (isRedisOutOfMemory(error)) callListeners(this.outOfMemoryListeners);
       // After a failover the old master may still be reachable, but read-only.
       const nowMs = performance.now();
       if (!error.message.startsWith('READONLY') || nowMs < searchedAtMs + MASTER_SEARCH_MS) return false;

@@ -40,6 +40,7 @@ export class RedisStores implements Stores {
   ) {
     const { redis, keys, clock } = backend;
     this.mode = new OutageDetector(() => this.checkWrite(), graceMs, clock, log);
+    redis.onOutOfMemory(() => this.mode.recordFailure());
     const shared = {
       states: new RedisRuleStateStore(redis, keys),
       evaluations: new RedisDueQueue({ queue: EVALUATIONS_QUEUE, redis, keys, clock }),

@@ -17,11 +17,12 @@ export class LocalStateService {
     private readonly clock: Clock,
   ) {}
 
-  /** Creates a local state. `reachedAtMs` is when Redis was last available, epoch ms. */
-  open(reachedAtMs: number): Promise<LocalState> {
+  /** Creates a local state. `LocalStateOptions` describes the two times. */
+  open(reachedAtMs: number, steadyAtMs: number): Promise<LocalState> {
     const { replica, clock } = this;
     const { shared, dueTimes } = this.state;
     const onNotified = (count: number) => this.metrics.notified(count);
-    return openLocalState({ shared, replica, dueTimes, groups: this.groups.read(), reachedAtMs, clock, onNotified });
+    const groups = this.groups.read();
+    return openLocalState({ shared, replica, dueTimes, groups, reachedAtMs, steadyAtMs, clock, onNotified });
   }
 }

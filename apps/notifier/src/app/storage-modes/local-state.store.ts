@@ -43,6 +43,11 @@ interface LocalStateOptions {
   readonly groups: KnownGroups;
   /** When the shared state was last available, epoch ms. */
   readonly reachedAtMs: number;
+  /**
+   * When Redis last worked reliably, epoch ms. Refreshes may be missing from then on, even if it was briefly available
+   * in between.
+   */
+  readonly steadyAtMs: number;
   readonly clock: Clock;
   /** Called with the number of notifications that were sent. */
   readonly onNotified: (count: number) => void;
@@ -108,14 +113,14 @@ function lastNotifiedMs(replica: NotificationReplica): LocalState['lastKnownMs']
 /** Copies all alerts with their timeouts suspended, and returns what is needed to resume those timeouts. */
 async function copyAlerts(
   alertStore: DiskAlertStore,
-  { shared, reachedAtMs, clock }: LocalStateOptions,
+  { shared, steadyAtMs, clock }: LocalStateOptions,
 ): Promise<LocalState['suspendedTimeouts']> {
   const suspendedTimeouts = new Map<string, SuspendedTimeout>();
   const nowMs = clock.nowMs();
   const known = [...shared.alertStore.alerts.values()];
   for (const part of chunk(known, SLICE)) {
     const stores = part.map((alert): AlertWrite => {
-      const copy = suspendTimeout(alert, reachedAtMs, nowMs);
+      const copy = suspendTimeout(alert, steadyAtMs, nowMs);
       if (copy !== null) suspendedTimeouts.set(alert.fingerprint, copy.suspended);
       return { kind: 'store', expected: null, alert: copy?.alert ?? alert };
     });
@@ -159,16 +164,16 @@ interface SuspendedTimeout {
 /**
  * Keeps an alert from timing out in outage mode, because its sender may be refreshing it only at another notifier.
  *
- * Returns a copy of the alert that ends far in the future, or null if the alert had already resolved at `reachedAtMs`,
- * when Redis was last available. The copy is marked as ending by timeout, so the next message from the alert's sender
+ * Returns a copy of the alert that ends far in the future, or null if the alert had already resolved at `steadyAtMs`,
+ * before Redis began to fail. The copy is marked as ending by timeout, so the next message from the alert's sender
  * replaces that end time.
  */
 function suspendTimeout(
   alert: StoredAlert,
-  reachedAtMs: number,
+  steadyAtMs: number,
   nowMs: number,
 ): { alert: Alert; suspended: SuspendedTimeout } | null {
-  const leftMs = getRemainingLifetimeMs(alert, { sinceMs: reachedAtMs, noticedMs: nowMs + 1 });
+  const leftMs = getRemainingLifetimeMs(alert, { sinceMs: steadyAtMs, noticedMs: nowMs + 1 });
   if (leftMs === null) return null;
   const { timeout } = alert;
   return { alert: { ...alert, endsAtMs: SUSPENDED_END_MS, timeout: true }, suspended: { leftMs, timeout } };

@@ -40,6 +40,7 @@ export class RedisConnectionService implements StateConnection {
     const { replica, unreadable, records } = state;
     metrics.observeRows(unreadable);
     mode.onChange((status) => metrics.stateChanged(status));
+    redis.onOutOfMemory(() => mode.recordFailure());
     // The precondition makes Redis reject Lua commands if it has lost data that this notifier has already seen.
     const getPrecondition = () => mode.getPrecondition({ epoch: keys.epoch(), position: keys.alertPosition() });
     for (const connection of [redis.commands, state.blocking]) setLuaPrecondition(connection, getPrecondition);

@@ -7,17 +7,15 @@ import {
   toRestoringEpoch,
   type StatePhase,
   type OutageStep,
-  getWaitedMs,
 } from './state-phase';
 
-const GRACE_MS = 30_000;
 const POSITION = 10;
 const redis = { epoch: 'e1', checks: 5 };
 const local = {} as LocalState;
 
 const PHASES = {
   starting: { phase: 'starting', sinceMs: 0 },
-  shared: { phase: 'shared', sinceMs: 0, redis, unavailableSinceMs: null, lostData: false },
+  shared: { phase: 'shared', sinceMs: 0, redis, lostData: false },
   restoring: { phase: 'restoring', sinceMs: 0, redis, local },
   outage: { phase: 'outage', sinceMs: 0, redis, local, lostData: false },
   outageSinceStart: { phase: 'outage', sinceMs: 0, redis: null, local, lostData: false },
@@ -34,10 +32,10 @@ const FOUND = {
   'is being restored by this notifier': { epoch: toRestoringEpoch('self'), position: 20, checks: 6 },
 } satisfies Record<string, RedisCheck | null>;
 
-const check = (state: StatePhase, found: RedisCheck | null, startedAtMs = 0, suspendedMs = 0): StatePhase =>
-  applyCheck(state, { found, position: POSITION, startedAtMs, suspendedMs });
-const step = (state: StatePhase, found: RedisCheck | null, nowMs = 0): OutageStep['kind'] =>
-  planNextStep(state, found, { restoring: toRestoringEpoch('self'), graceMs: GRACE_MS, nowMs }).kind;
+const check = (state: StatePhase, found: RedisCheck | null): StatePhase =>
+  applyCheck(state, { found, position: POSITION });
+const step = (state: StatePhase, found: RedisCheck | null, isGraceOver = false): OutageStep['kind'] =>
+  planNextStep(state, found, { restoring: toRestoringEpoch('self'), isGraceOver }).kind;
 
 describe('planNextStep', () => {
   it.each<[keyof typeof FOUND, ...OutageStep['kind'][]]>([
@@ -68,7 +66,7 @@ describe('planNextStep', () => {
     ['has all its data', 'merge', 'stay', 'restore', 'merge', 'merge'],
   ])('decides in each phase what follows when Redis %s after the grace period', (name, ...steps) => {
     const found = FOUND[name];
-    expect(Object.values(PHASES).map((state) => step(check(state, found), found, GRACE_MS))).toEqual(steps);
+    expect(Object.values(PHASES).map((state) => step(check(state, found), found, true))).toEqual(steps);
   });
 });
 
@@ -83,12 +81,5 @@ describe('applyCheck', () => {
     const state = check(PHASES.shared, found);
     expect(state).toMatchObject({ lostData: false });
     expect(check(state, found)).toMatchObject({ lostData: true });
-  });
-
-  it('counts the time since the first failed check, but not that in which the process was suspended', () => {
-    const once = check(PHASES.shared, null, 1_000);
-    const twice = check(once, null, 3_000, 60_000);
-    expect([getWaitedMs(once, 2_000), getWaitedMs(twice, 65_000)]).toEqual([1_000, 4_000]);
-    expect(getWaitedMs(check(twice, FOUND['has all its data'], 66_000), 67_000)).toBe(0);
   });
 });

@@ -28,8 +28,6 @@ interface SharedPhase {
   readonly phase: 'shared';
   readonly sinceMs: number;
   readonly redis: KnownRedis;
-  /** When the current run of failed checks began, epoch ms. Null if the last check succeeded. */
-  readonly unavailableSinceMs: number | null;
   /** Whether the last check found that Redis lost data. */
   readonly lostData: boolean;
 }
@@ -77,25 +75,19 @@ export interface CheckResult {
   readonly found: RedisCheck | null;
   /** The position in the change stream up to which this notifier had applied changes before the health check. */
   readonly position: number;
-  /** Epoch ms. */
-  readonly startedAtMs: number;
-  /** How long this process was suspended during the check, ms. */
-  readonly suspendedMs: number;
 }
 
 /** Returns the state updated with the result of a check. */
 export function applyCheck(state: StatePhase, check: CheckResult): StatePhase {
-  const { found, startedAtMs, suspendedMs } = check;
+  const { found } = check;
   switch (state.phase) {
     case 'starting':
     case 'restoring':
       return state;
     case 'shared': {
-      if (found === null) {
-        return { ...state, unavailableSinceMs: (state.unavailableSinceMs ?? startedAtMs) + suspendedMs };
-      }
+      if (found === null) return state;
       const lostData = state.lostData || hasLost(state.redis, found, check.position);
-      return { ...state, redis: lostData ? state.redis : found, unavailableSinceMs: null, lostData };
+      return { ...state, redis: lostData ? state.redis : found, lostData };
     }
     case 'outage':
       if (found === null || state.redis === null) return state;
@@ -132,9 +124,9 @@ export type OutageStep =
 export function planNextStep(
   state: StatePhase,
   found: RedisCheck | null,
-  { restoring, graceMs, nowMs }: { restoring: string; graceMs: number; nowMs: number },
+  { restoring, isGraceOver }: { restoring: string; isGraceOver: boolean },
 ): OutageStep {
-  const wait = { kind: isGraceOver(state, graceMs, nowMs) ? 'enter outage mode' : 'wait' } as const;
+  const wait = { kind: isGraceOver && state.phase !== 'outage' ? 'enter outage mode' : 'wait' } as const;
   if (found === null) return wait;
   if (state.phase === 'shared')
     return state.lostData ? { kind: 'start restoring', known: state.redis } : { kind: 'stay' };
@@ -152,14 +144,4 @@ export function getKnownRedis(state: StatePhase): KnownRedis | null {
 
 export function hasLostData(state: StatePhase): boolean {
   return state.phase === 'restoring' || (state.phase !== 'starting' && state.lostData);
-}
-
-/** Returns whether the notifier has waited long enough for Redis to enter outage mode. */
-export function isGraceOver(state: StatePhase, graceMs: number, nowMs: number): boolean {
-  return state.phase !== 'outage' && getWaitedMs(state, nowMs) >= graceMs;
-}
-
-/** Returns how long the notifier has waited for Redis in this phase, ms. See `applyCheck` for time spent suspended. */
-export function getWaitedMs(state: StatePhase, nowMs: number): number {
-  return nowMs - (state.phase === 'shared' ? (state.unavailableSinceMs ?? nowMs) : state.sinceMs);
 }

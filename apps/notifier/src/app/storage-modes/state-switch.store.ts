@@ -2,8 +2,8 @@ import { callListeners } from '@tocsin/common/errors/isolate';
 import { describeRedisProblem } from '@tocsin/common/errors/redis-unreachable';
 import { type Clock, sleep, type Timer } from '@tocsin/common/time/clock';
 import { isImplausiblyInFuture } from '@tocsin/common/time/set-back';
-import { ProblemError } from '@tocsin/http/server/http.errors';
 import { isPreconditionError } from '@tocsin/state/redis/lua-command.loader';
+import { StateUnavailableError } from '../../storage/cluster/state.errors';
 import type { StatePorts } from './state-ports';
 
 /** How long a read or write waits while access to the state is paused (for a merge) before it fails. */
@@ -28,6 +28,7 @@ export class StateSwitch {
   private switches = 0;
   private readonly waiting = new Set<(error: Error | null) => void>();
   private readonly listeners: ((before: StatePorts, after: StatePorts) => void)[] = [];
+  private readonly failureListeners: (() => void)[] = [];
 
   /** The switch is paused until `resume` is called. */
   constructor(
@@ -68,7 +69,10 @@ export class StateSwitch {
         return await work(this.ports);
       } catch (error) {
         const problem = describeRedisProblem(error);
-        if (problem !== null) throw new StateUnavailableError(problem, { cause: error });
+        if (problem !== null) {
+          callListeners(this.failureListeners);
+          throw new StateUnavailableError(problem, { cause: error });
+        }
         if (!isPreconditionError(error) || attempt === MAX_ATTEMPTS) throw error;
         await sleep(this.clock, RETRY_MS);
       }
@@ -113,6 +117,11 @@ export class StateSwitch {
     this.listeners.push(listener);
   }
 
+  /** Calls `listener` whenever an operation fails because of Redis. */
+  onRedisFailure(listener: () => void): void {
+    this.failureListeners.push(listener);
+  }
+
   private wait(): Promise<void> {
     return new Promise((resolve, reject) => {
       const timer: Timer = this.clock.setTimer(WAIT_LIMIT_MS, () =>
@@ -130,14 +139,5 @@ export class StateSwitch {
 
   private endWaiting(error: Error | null): void {
     for (const end of [...this.waiting]) end(error);
-  }
-}
-
-/** Neither the shared nor a local state can be used at the moment. */
-class StateUnavailableError extends ProblemError {
-  constructor(reason: string, options?: ErrorOptions) {
-    super({ kind: 'unavailable', message: reason });
-    this.message = reason;
-    if (options?.cause !== undefined) this.cause = options.cause;
   }
 }

@@ -4,7 +4,7 @@ export interface StateStatus {
   readonly phase: 'starting' | 'shared' | 'restoring' | 'outage';
   /** Start of this phase, epoch ms. */
   readonly sinceMs: number;
-  /** Whether Redis responded to the last health check. */
+  /** Whether Redis passed the last health check, and doesn't keep relapsing. */
   readonly isAvailable: boolean;
   /** When Redis last responded, in epoch ms. Null if it never has. */
   readonly reachedAtMs: number | null;

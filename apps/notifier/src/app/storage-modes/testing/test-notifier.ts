@@ -39,7 +39,16 @@ export class TestNotifier {
   openLocalState(reachedAtMs = this.clock.nowMs()): Promise<LocalState> {
     const { shared, replica, dueTimes, groups, clock } = this;
     const onNotified = (count: number) => (this.sentInOutageMode += count);
-    return openLocalState({ shared, replica, dueTimes, groups, reachedAtMs, clock, onNotified });
+    return openLocalState({
+      shared,
+      replica,
+      dueTimes,
+      groups,
+      reachedAtMs,
+      steadyAtMs: reachedAtMs,
+      clock,
+      onNotified,
+    });
   }
 
   mergeBack(local: LocalState, lostData: boolean, shared = this.shared): Promise<MergedCounts> {
