@@ -96,11 +96,15 @@ export function releaseMemory({ alerts, groups }: Pick<AdmissionState, 'alerts' 
 function keepTexts(received: readonly Alert[], storedByFingerprint: ReadonlyMap<string, Alert>): Alert[] {
   return received.flatMap((alert) => {
     const stored = storedByFingerprint.get(alert.fingerprint);
-    if (stored === undefined) return [];
-    // The update still decides whether the alert has data. Otherwise, a timeout could be reported as resolved.
-    const { [NO_DATA]: reason = NO_DATA_WITHOUT_REASON, ...others } = stored.annotations;
-    const annotations = hasNoData(alert) ? { ...others, [NO_DATA]: reason } : others;
-    const resolution = alert.resolution && { because: alert.resolution.because };
-    return { ...alert, annotations, generatorURL: stored.generatorURL, resolution };
+    return stored === undefined ? [] : withStoredTexts(alert, stored);
   });
+}
+
+/** Returns an update with the annotations and generator URL of the stored alert. */
+export function withStoredTexts(alert: Alert, stored: Alert): Alert {
+  // The update still decides whether the alert has data. Otherwise, a timeout could be reported as resolved.
+  const { [NO_DATA]: reason = NO_DATA_WITHOUT_REASON, ...others } = stored.annotations;
+  const annotations = hasNoData(alert) ? { ...others, [NO_DATA]: reason } : others;
+  const resolution = alert.resolution && { because: alert.resolution.because };
+  return { ...alert, annotations, generatorURL: stored.generatorURL, resolution };
 }

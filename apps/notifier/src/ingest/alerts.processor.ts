@@ -9,7 +9,7 @@ import { type AlertMessage, type AlertsMessage, splitAlertsMessage } from '@tocs
 import { NotifierMetrics } from '../dispatch/notifier.metrics';
 import { AlertStore } from '../storage/alerts/alert-store';
 import { RESOLVED_KEPT_MS } from '../storage/alerts/forget-alerts.service';
-import { MemoryBudgetService } from './memory-budget.service';
+import { KeptAlertsService } from './kept-alerts.service';
 
 /** How many batches of large messages are stored at a time. More would delay other alerts, and the renewal of locks. */
 const BATCH_CONCURRENCY = 2;
@@ -20,7 +20,7 @@ export class AlertsProcessor {
   private readonly batches = new ConcurrencyLimit(BATCH_CONCURRENCY);
 
   constructor(
-    private readonly intake: MemoryBudgetService,
+    private readonly intake: KeptAlertsService,
     private readonly alertStore: AlertStore,
     private readonly metrics: NotifierMetrics,
     private readonly clock: Clock,

@@ -41,6 +41,7 @@ export class DowntimeRecoveryService {
   private storedAtMs = -Infinity;
   /** The alerts that were extended after the most recent downtime, by fingerprint. */
   private extended = new Map<string, LifetimeExtension>();
+  private hasWaitingAlerts = (): boolean => false;
   private readonly attempt;
 
   constructor(
@@ -77,7 +78,12 @@ export class DowntimeRecoveryService {
    * notifier's last heartbeat is too old: there may then have been downtime that it hasn't detected yet.
    */
   isClear(nowMs: number): boolean {
-    return this.clearAtMs !== null && nowMs - this.clearAtMs <= DOWNTIME_AFTER_MS;
+    return this.clearAtMs !== null && nowMs - this.clearAtMs <= DOWNTIME_AFTER_MS && !this.hasWaitingAlerts();
+  }
+
+  /** Makes `isClear` return false while received alerts are waiting to be stored. */
+  holdWhile(hasWaitingAlerts: () => boolean): void {
+    this.hasWaitingAlerts = hasWaitingAlerts;
   }
 
   /**
