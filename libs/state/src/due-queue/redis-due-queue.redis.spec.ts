@@ -50,6 +50,20 @@ describe('RedisDueQueue', () => {
     await queue.stop();
   });
 
+  it('wakes the other instances when it puts a member back as it was', async () => {
+    const clock = new FakeClock();
+    const open = () => new RedisDueQueue({ queue: 'q', redis: redis.connect(), keys: redis.keys, clock });
+    const [queue, other] = [open(), open()];
+    await queue.arm([{ partition: 'a', id: 'x', dueMs: clock.nowMs(), mode: 'keep' }]);
+    const { claims } = await queue.claim([{ partition: 'a', max: 1 }], 4_000);
+    await other.start();
+    const woken: string[] = [];
+    other.onArmed((partition) => woken.push(partition));
+    await queue.complete(claims.map((claim) => ({ claim, unchanged: claim.dueMs, changed: claim.dueMs })));
+    await expect.poll(() => woken).toEqual(['a']);
+    await other.stop();
+  });
+
   it('gives a member its place in a backlog back when its lease has ended', async () => {
     const clock = new FakeClock();
     const queue = new RedisDueQueue({ queue: 'q', redis: redis.connect(), keys: redis.keys, clock });

@@ -159,6 +159,7 @@ export class RedisDueQueue implements DueQueue {
       return [partitions.of(partition), id, token, ...toNextDueArgs(completion.claim, completion)];
     });
     const reply = (await this.run(completeClaims, this.partitionKeys(partitions.names), each)) as (number | string)[];
+    this.announceReturned(completions);
     return completions.map(({ claim }, at) => {
       this.completed(claim, reply[2 * at + 1]);
       return completionResult(reply[2 * at] as number);
@@ -214,6 +215,15 @@ export class RedisDueQueue implements DueQueue {
     const { keys, queue, redis } = this.options;
     const sizes = await Promise.all(partitions.map((partition) => redis.commands.zcard(keys.due(queue, partition))));
     return sumBy(sizes, (size) => size);
+  }
+
+  /** Wakes the other instances for entries that were put back as they were, so that one of them takes over now. */
+  private announceReturned(completions: readonly Completion[]): void {
+    const returned = completions.filter(({ claim, unchanged }) => unchanged === claim.dueMs);
+    for (const partition of new Set(returned.map(({ claim }) => claim.partition))) {
+      // If the message is lost, they find the entries when they next poll the queue.
+      this.options.redis.commands.publish(this.wakeChannel, `${this.now()} ${partition}`).catch(() => undefined);
+    }
   }
 
   private readonly onWake = (message: string): void => {

@@ -70,6 +70,18 @@ describe('RedisInstanceRegistry', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
+  it('remembers a missing instance for ten heartbeats, because it may be reconnecting', async () => {
+    const [a, b] = [open('a'), open('b')];
+    await b.start();
+    await a.start();
+    await b.stop();
+    for (let n = 0; n < 9; n++) await heartbeat();
+    expect(a.recentOthers).toEqual([instance('b')]);
+    await heartbeat();
+    expect(a.recentOthers).toEqual([]);
+    await a.stop();
+  });
+
   it('removes an instance that crashed while the clock was ahead', async () => {
     await redis.admin.zadd(redis.keys.instances('notifier'), clock.nowMs() + 86_400_000, 'died died:9093');
     const a = open('a');

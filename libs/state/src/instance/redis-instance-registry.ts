@@ -1,10 +1,13 @@
+import { indexBy } from '@tocsin/common/collections';
 import type { Log } from '@tocsin/common/log/log';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import type { TextMap } from '@tocsin/go/maps';
 import type { RedisAccess } from '../redis/redis-connection.client';
-import { type Instance, INSTANCE_TTL_MS, type InstanceRegistry } from './instance-registry';
+import { addLiveDetails, type Instance, INSTANCE_TTL_MS, type InstanceRegistry } from './instance-registry';
 
 const HEARTBEAT_MS = 1_000;
+/** For how many of its own successful heartbeats an instance remembers another. */
+const RECENT_HEARTBEATS = 10;
 /** An application that has not run for a week is no longer part of the installation. */
 const KEEP_LAST_HEARTBEAT_MS = 7 * 86_400_000;
 
@@ -19,11 +22,16 @@ interface RedisInstanceRegistryOptions extends RedisAccess {
 
 /** Keeps the time of each instance's last heartbeat in a Redis sorted set. */
 export class RedisInstanceRegistry implements InstanceRegistry {
+  readonly self: Instance;
   private others: readonly Instance[] = [];
+  /** The other instances that each of the latest heartbeats found, oldest first. */
+  private history: readonly (readonly Instance[])[] = [];
+  private recent: readonly Instance[] = [];
   private readonly heartbeats: PeriodicTask;
 
   constructor(private readonly options: RedisInstanceRegistryOptions) {
-    const { clock, log } = options;
+    const { self, details, clock, log } = options;
+    this.self = addLiveDetails(self, details);
     const report = { log, failed: 'Heartbeat failed', recovered: 'Heartbeats succeed again' };
     this.heartbeats = new PeriodicTask({
       clock,
@@ -33,13 +41,16 @@ export class RedisInstanceRegistry implements InstanceRegistry {
     });
   }
 
-  get self(): Instance {
-    const { self, details } = this.options;
-    return details === undefined ? self : { ...self, details: details() };
-  }
-
   live(): readonly Instance[] {
     return [this.self, ...this.others].sort((a, b) => (a.name < b.name ? -1 : 1));
+  }
+
+  /**
+   * The other instances that any of the last ten heartbeats found. After a Redis restart, the first instance to
+   * reconnect finds no live ones, although they are about to return. The array is the same until the next heartbeat.
+   */
+  get recentOthers(): readonly Instance[] {
+    return this.recent;
   }
 
   /** Resolves after the first heartbeat. */
@@ -84,6 +95,8 @@ export class RedisInstanceRegistry implements InstanceRegistry {
       .filter((member) => member !== this.member)
       .map(readInstance)
       .map((instance) => withDetails(instance, details[instance.name]));
+    this.history = [...this.history, this.others].slice(-RECENT_HEARTBEATS);
+    this.recent = [...indexBy(this.history.flat(), 'name').values()];
     await this.removeDetails(Object.keys(details));
   }
 
