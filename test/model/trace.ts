@@ -152,6 +152,7 @@ export class Trace {
         this.receivers.notify(process, key, notification, signal),
       ),
       metrics,
+      notifiers: this.notifiers,
       notifierCount: scenario.skewsMs.length,
       clock: this.clock,
       onCall: this.observer.onCall,

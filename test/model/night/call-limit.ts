@@ -23,9 +23,9 @@ export function afterCallLimit(facts: Facts, contacts: readonly string[], dueMs:
   return freeMs;
 }
 
-/** Returns whether the notifier that counted a call then crashed or lost Redis, so that the call's outcome is unknown. */
+/** Returns whether the notifier that counted a call then crashed, hung, or lost Redis, so that the call's outcome is unknown. */
 function wasInterrupted({ played }: Facts, { notifier, atMs }: CountedCall): boolean {
-  const faults = [`${notifier} crashes`, `${notifier} gets an error from Redis`];
+  const faults = [`${notifier} crashes`, `${notifier} gets an error from Redis`, `${notifier} fails to send`];
   return played.disturbed.some(
     ({ what, fromMs }) => faults.includes(what ?? '') && fromMs >= atMs && fromMs < atMs + MINUTE_MS,
   );

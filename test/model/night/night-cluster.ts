@@ -16,6 +16,7 @@ import type { Installation } from '../model-reloads';
 import { CallersClock, type PortCall } from '../ports';
 import { SharedState } from '../shared-state';
 import { SimulatedProcess, World } from '../world';
+import { failRequest } from './broken-notifier';
 import { Contacts } from './contacts';
 import { isPhone } from './delays-and-reassignments';
 import { NightLinks } from './links';
@@ -215,7 +216,10 @@ export class NightCluster {
         kind,
         afterMs: night.delays?.[key],
         ...(isPhone(key) && toPhoneTraits(night)),
-        notify: (notification, signal) => this.contacts.notify(process, key, notification, signal),
+        notify: (notification, signal) =>
+          night.brokenNotifier?.index === index
+            ? failRequest(night.brokenNotifier, signal, (forMs) => this.disturb(forMs, `${process.name} fails to send`))
+            : this.contacts.notify(process, key, notification, signal),
       });
     });
     const notifier: ModelNotifier = new ModelNotifier({
@@ -224,6 +228,7 @@ export class NightCluster {
       config,
       integrations: new IntegrationRegistry(integrations),
       metrics,
+      notifiers: this.notifiers,
       notifierCount: NOTIFIERS,
       timeline: this.timeline,
       clock,

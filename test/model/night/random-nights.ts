@@ -1,3 +1,4 @@
+import { addBrokenNotifier } from './broken-notifier';
 import { addDelaysAndReassignments } from './delays-and-reassignments';
 import { addGapsAndLinks } from './gaps-and-links';
 import { type Night, randomNight, SECOND_MS } from './night';
@@ -9,7 +10,7 @@ import { describeNight } from './story';
 
 /** Plays the night of a seed. Returns the promises that it breaks and its events, or null if it keeps them all. */
 export async function checkNight(seed: number): Promise<string | null> {
-  const played = await playNight(createNight(seed));
+  const played = await playNight(addBrokenNotifier(createNight(seed)));
   const broken = listBrokenPromises(played);
   if (broken.length === 0) return null;
   return [`night ${seed}:`, ...broken, '', ...describeNight(played), ''].join('\n');

@@ -6,6 +6,7 @@ import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { Platform } from '@tocsin/state/instance/platform';
 import { StateConnection } from '../storage/cluster/state-connection';
 import { Timeline } from '../storage/timeline/timeline-event';
+import { InstanceDetailsService } from './instance-details.service';
 import { StateSummaryService } from './state-summary.service';
 import { OpenPorts } from './web/open-ports.client';
 
@@ -21,6 +22,7 @@ export class StartAnnouncementService {
     private readonly platform: Platform,
     private readonly summary: StateSummaryService,
     private readonly connection: StateConnection,
+    private readonly details: InstanceDetailsService,
     private readonly ports: OpenPorts,
     private readonly timeline: Timeline,
     private readonly clock: Clock,
@@ -34,7 +36,7 @@ export class StartAnnouncementService {
     this.hasStarted = true;
     this.record('started', downSinceMs === null ? '' : `; none was running since ${formatRfc3339Millis(downSinceMs)}`);
     this.summary.logRestored();
-    await this.connection.join(this.ports.address);
+    await this.connection.join(this.ports.address, () => this.details.read());
   }
 
   @OnStop('workers', 'timeline event')

@@ -1,10 +1,10 @@
 import { Injectable } from '@nestjs/common';
+import type { TextMap } from '@tocsin/go/maps';
 import { DiskBackend } from '@tocsin/state/instance/backend.client';
 import { type InstanceRegistry, SingleInstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import { Platform } from '@tocsin/state/instance/platform';
 import type { StateConnection } from '../../storage/cluster/state-connection';
 import { DiskNotificationLog } from '../../storage/notifications/disk-notification-log.store';
-import { InstanceDetailsService } from './instance-details.service';
 import { OutageMetrics } from './outage.metrics';
 import { StatePorts } from './state-ports';
 
@@ -17,7 +17,6 @@ export class DiskConnectionService implements StateConnection {
     private readonly backend: DiskBackend,
     private readonly platform: Platform,
     private readonly ports: StatePorts,
-    private readonly details: InstanceDetailsService,
     metrics: OutageMetrics,
   ) {
     metrics.observeDisk(backend.store);
@@ -46,6 +45,10 @@ export class DiskConnectionService implements StateConnection {
     return this.registry;
   }
 
+  listPeers(): [] {
+    return [];
+  }
+
   async evaluatorHeartbeatMs(): Promise<null> {
     return null;
   }
@@ -58,8 +61,8 @@ export class DiskConnectionService implements StateConnection {
     return null;
   }
 
-  async join(address: string): Promise<void> {
+  async join(address: string, details: () => TextMap): Promise<void> {
     const self = { name: this.platform.instance, address };
-    this.registry = new SingleInstanceRegistry(self, () => this.details.read());
+    this.registry = new SingleInstanceRegistry(self, details);
   }
 }

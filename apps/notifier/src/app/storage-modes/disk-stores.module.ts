@@ -14,7 +14,6 @@ import { findSharedTables } from '../../storage/shared-rows/shared-table.provide
 import { OpenPorts } from '../web/open-ports.client';
 import { WebModule } from '../web/web.module';
 import { DiskConnectionService } from './disk-connection.service';
-import { InstanceDetailsService } from './instance-details.service';
 import { OutageMetrics } from './outage.metrics';
 import { portProviders } from './ports.provider';
 import { openRows, StatePorts } from './state-ports';
@@ -25,7 +24,6 @@ import { openRows, StatePorts } from './state-ports';
   imports: [DiscoveryModule, WebModule],
   providers: [
     ...portProviders,
-    InstanceDetailsService,
     MemoryCheckService,
     OutageMetrics,
     { provide: SavedUsage, useClass: DiskSavedUsage },

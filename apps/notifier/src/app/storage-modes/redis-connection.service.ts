@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { resultWithin } from '@tocsin/common/time/clock';
+import type { TextMap } from '@tocsin/go/maps';
 import { RedisBackend } from '@tocsin/state/instance/backend.client';
 import { type Instance, InstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import { Platform } from '@tocsin/state/instance/platform';
@@ -10,7 +11,6 @@ import { setLuaPrecondition } from '@tocsin/state/redis/lua-command.loader';
 import { StateConnection } from '../../storage/cluster/state-connection';
 import type { StateStatus } from '../../storage/cluster/state-status';
 import { BLOCK_MS } from '../../storage/shared-rows/redis-stream';
-import { InstanceDetailsService } from './instance-details.service';
 import { OutageModeService } from './outage-mode.service';
 import { OutageMetrics } from './outage.metrics';
 import { RedisNotificationFollower } from './redis-notification-stream.store';
@@ -31,7 +31,6 @@ export class RedisConnectionService implements StateConnection {
     private readonly platform: Platform,
     private readonly state: RedisState,
     private readonly mode: OutageModeService,
-    private readonly details: InstanceDetailsService,
     groups: GroupSource,
     metrics: OutageMetrics,
   ) {
@@ -101,6 +100,10 @@ export class RedisConnectionService implements StateConnection {
     return this.registry;
   }
 
+  listPeers(): readonly Instance[] {
+    return this.registry === null || this.status().phase === 'outage' ? [] : this.registry.recentOthers;
+  }
+
   async evaluatorHeartbeatMs(): Promise<number | null> {
     if (!this.status().isAvailable) return null;
     const { redis, keys } = this.backend;
@@ -117,11 +120,10 @@ export class RedisConnectionService implements StateConnection {
     return this.status().isAvailable ? readAlertsQueueStatus(this.backend) : null;
   }
 
-  async join(address: string): Promise<void> {
+  async join(address: string, details: () => TextMap): Promise<void> {
     const { redis, keys, clock } = this.backend;
     const { instance, log } = this.platform;
     const self = { name: instance, address };
-    const details = () => this.details.read();
     const registry = new RedisInstanceRegistry({ app: 'notifier', self, details, redis, keys, clock, log });
     await registry.start();
     this.registry = registry;

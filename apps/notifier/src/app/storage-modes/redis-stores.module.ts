@@ -11,7 +11,6 @@ import { StateConnection } from '../../storage/cluster/state-connection';
 import { TimelineModule } from '../../storage/timeline/timeline.module';
 import { WebModule } from '../web/web.module';
 import { ActiveGroupSource } from './active-group-source';
-import { InstanceDetailsService } from './instance-details.service';
 import { LocalStateService } from './local-state.service';
 import { MergeBackService } from './merge-back.service';
 import { OutageModeService } from './outage-mode.service';
@@ -32,7 +31,6 @@ import { SwitchedState } from './switched-state.store';
   imports: [DiscoveryModule, TimelineModule, WebModule],
   providers: [
     ...portProviders,
-    InstanceDetailsService,
     LocalStateService,
     MemoryCheckService,
     MergeBackService,

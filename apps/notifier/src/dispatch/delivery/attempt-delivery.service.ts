@@ -54,7 +54,7 @@ export class AttemptDeliveryService {
     const notification = builder.build(claimed, delivery, alerts);
     if (this.wasInterrupted(claim, pending, startMs)) report.interrupted(delivery, 'sent again', startMs);
     const call = 'join' in admitted ? await admitted.join({ delivery, notification }) : undefined;
-    // The phone has rung too recently, so the page keeps its place in the queue.
+    // The phone has rung too recently, or another notifier is to call it, so the page keeps its place in the queue.
     if (call === null) return outcomes.release(claim, claim.dueMs);
     const outcome = call?.outcome ?? (await sender.request(integration, delivery, notification));
     admitted.attempted(outcome, clock.nowMs());

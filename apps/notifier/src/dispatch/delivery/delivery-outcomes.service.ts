@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { Clock } from '@tocsin/common/time/clock';
 import type { LeasedClaim } from '@tocsin/state/due-queue/due-runner.task';
 import { AlertStore } from '../../storage/alerts/alert-store';
-import type { Delivered } from '../../storage/notifications/delivery';
+import type { Delivered, FailedOutcome } from '../../storage/notifications/delivery';
 import type {
   NotificationRecord,
   NotifiedAlert,
@@ -13,8 +13,8 @@ import { planOnCallFlush, toEarlyFlushEntry } from '../groups';
 import type { ClaimedDelivery } from './claimed-delivery';
 import { type Delivery, DeliveryReportService } from './delivery-report.service';
 import { OutcomeRecorder } from './outcome-recorder.service';
-import { applyDelivery, applyUnconfirmedAttempt, type DeliveryStep } from './record-transitions';
-import { type FailedOutcome, ScheduleRetryService } from './schedule-retry.service';
+import { applyDelivery, applyUnconfirmedAttempt, type DeliveryStep, setFailover } from './record-transitions';
+import { ScheduleRetryService } from './schedule-retry.service';
 import { SettleDeliveredService } from './settle-delivered.service';
 
 /**
@@ -62,7 +62,7 @@ export class DeliveryOutcomesService {
     await this.settler.settle(claim.id, pending, nowMs);
   }
 
-  /** Schedules a retry, or reports that the notification has failed permanently. */
+  /** Passes the notification to another notifier, schedules a retry, or reports that it has failed permanently. */
   async failed(
     claimed: ClaimedDelivery,
     delivery: Delivery<NotifiedAlert>,
@@ -74,8 +74,9 @@ export class DeliveryOutcomesService {
     const { pending } = delivery;
     const nowMs = clock.nowMs();
     const plan = retries.plan(claimed, pending, outcome, callRetryAtMs, nowMs);
-    const { next, retryAtMs, dueMs } = plan;
-    report.attemptFailed(delivery, outcome, nowMs);
+    const { decision, next, retryAtMs, dueMs } = plan;
+    if (decision.kind === 'fail over') report.failedOver(delivery, outcome, nowMs);
+    else report.attemptFailed(delivery, decision.outcome, nowMs);
     // If a flush has replaced the notification in the meantime (`changed`), the new one is due now.
     const result = await this.recorder.writeWithRetries(claim, record, next, { unchanged: dueMs, changed: nowMs });
     if (result === 'written') {
@@ -83,10 +84,11 @@ export class DeliveryOutcomesService {
       await this.flushAfterFailedPage(claim.id, pending, nowMs);
       const last = { ...pending, attempts: pending.attempts + 1, lastError: outcome.message };
       report.failedPermanently({ ...delivery, pending: last }, outcome.reason, nowMs);
-    } else if (next.lastNotified === record.lastNotified) {
+    } else if (next.lastNotified === record.lastNotified && decision.failover === undefined) {
       await this.release(claim, nowMs);
     } else {
-      const update = (current: NotificationRecord) => applyUnconfirmedAttempt(current, pending, outcome, nowMs);
+      const update = (current: NotificationRecord) =>
+        setFailover(applyUnconfirmedAttempt(current, pending, outcome, nowMs), pending, decision.failover);
       await this.recorder.recordAccepted(claim, record, pending, update);
     }
   }

@@ -3,7 +3,8 @@ import { describeIntegration } from '@tocsin/api/timeline';
 import { Log } from '@tocsin/common/log/log';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import type { ValueMap } from '@tocsin/go/maps';
-import { type DeliveryOutcome, type FailureReason, isShortRateLimit } from '../../storage/notifications/delivery';
+import { type FailedOutcome, isShortRateLimit } from '../../storage/notifications/delivery';
+import type { FailureReason } from '../../storage/notifications/failure-reason';
 import type { Integration } from '../../storage/notifications/integration';
 import {
   type AlertReference,
@@ -80,7 +81,7 @@ export class DeliveryReportService {
     });
   }
 
-  attemptFailed(delivery: Delivery, outcome: Exclude<DeliveryOutcome, { kind: 'delivered' }>, nowMs: number): void {
+  attemptFailed(delivery: Delivery, outcome: FailedOutcome, nowMs: number): void {
     const { integration, pending } = delivery;
     if (isShortRateLimit(outcome)) return this.askedToWait(delivery, outcome.message, nowMs);
     const attempts = pending.attempts + 1;
@@ -90,9 +91,24 @@ export class DeliveryReportService {
       outcome.kind === 'rejected' ? 'Notify attempt failed, will not retry' : 'Notify attempt failed, will retry later',
       { ...toLogFields(delivery, attempts), err: outcome.message },
     );
+    this.recordFailure(delivery, outcome, nowMs);
+  }
+
+  /** Reports a failed request that another notifier is going to repeat. */
+  failedOver(delivery: Delivery, outcome: FailedOutcome, nowMs: number): void {
+    const { integration, pending } = delivery;
+    const level = isNew(this.attemptFailures, integration, `${outcome.kind} ${outcome.reason}`) ? 'warn' : 'debug';
+    const fields = { ...toLogFields(delivery, pending.attempts + 1), err: outcome.message };
+    this.log[level]('Notify attempt failed, another notifier will try', fields);
+    this.recordFailure(delivery, outcome, nowMs);
+  }
+
+  /** Adds a failure to the timeline, unless the notification's previous request had the same error. */
+  private recordFailure(delivery: Delivery, outcome: FailedOutcome, nowMs: number): void {
+    const { integration, pending } = delivery;
     if (pending.lastError === outcome.message) return;
     const message = `attempt to notify ${describeIntegration(integration.key)} failed: ${outcome.message}`;
-    this.record(delivery, nowMs, 'attempt', message, { attempts, failure: outcome.reason });
+    this.record(delivery, nowMs, 'attempt', message, { attempts: pending.attempts + 1, failure: outcome.reason });
   }
 
   /** Reports that the receiver is rate limiting us, which doesn't count as a failure. */

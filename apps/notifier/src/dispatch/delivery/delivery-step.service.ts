@@ -6,13 +6,14 @@ import { expandNotification } from '../../storage/notifications/alert-references
 import { isPageQueued } from '../../storage/notifications/delivery';
 import { isHistoryLost, type NotificationRecord } from '../../storage/notifications/notification-record';
 import { ActiveDispatch } from '../active-dispatch';
+import { FailoverService } from '../failover/failover.service';
 import { AttemptDeliveryService } from './attempt-delivery.service';
 import { type AdmittedDelivery, DeliveryGates } from './delivery-gates.service';
 import { DeliveryOutcomesService } from './delivery-outcomes.service';
 import type { CallSeat } from './phone-call.task';
 import { decideDeliveryStep } from './record-transitions';
 
-/** Decides whether a due notification is sent, has expired, or is no longer needed, and acts on that. */
+/** Decides whether a due notification is sent, left to another notifier, expired, or dropped, and acts on that. */
 @Injectable()
 export class DeliveryStepService {
   private readonly startedAtMs: number;
@@ -21,6 +22,7 @@ export class DeliveryStepService {
     private readonly active: ActiveDispatch,
     private readonly alertStore: AlertStore,
     private readonly gates: DeliveryGates,
+    private readonly failover: FailoverService,
     private readonly attempts: AttemptDeliveryService,
     private readonly outcomes: DeliveryOutcomesService,
     private readonly clock: Clock,
@@ -30,13 +32,27 @@ export class DeliveryStepService {
 
   /** Takes the next step for a queue entry, and releases the entry. Throws if storage is unavailable. */
   async take(claim: LeasedClaim, record: NotificationRecord, admitted: AdmittedDelivery | CallSeat): Promise<void> {
-    const { active, alertStore, gates, attempts, outcomes, clock } = this;
+    const { active, alertStore, gates, failover, attempts, outcomes, clock } = this;
     const integration = active.integrations.byKey(claim.partition);
     const nowMs = clock.nowMs();
     if (integration === undefined) return outcomes.release(claim, nowMs);
     if (isHistoryLost(record)) await outcomes.flushNow(claim.id, nowMs);
     const expanded = record.pending && expandNotification(record.pending, alertStore.alerts);
     if (record.pending !== null && expanded === null) return outcomes.replaceIncomplete(claim, record, nowMs);
+    const claimed = { claim, record, integration, admitted };
+
+    if (expanded !== null) {
+      const turn = failover.takeTurn(claim, expanded);
+      if (turn.kind === 'yield') {
+        await admitted.yieldToPeers();
+        return outcomes.release(claim, claim.dueMs);
+      }
+      if (turn.kind === 'give up') {
+        const delivery = { integration, groupId: claim.id, pending: expanded, previous: record.lastNotified };
+        return outcomes.failed(claimed, delivery, turn.outcome, undefined);
+      }
+    }
+
     const fullAtMs = record.pending?.calledAtMs === undefined ? undefined : gates.state(claim.partition)?.fullAtMs;
     const step = decideDeliveryStep(
       { ...record, pending: expanded },
@@ -46,7 +62,6 @@ export class DeliveryStepService {
       isPageQueued(record, integration.limits, fullAtMs) ? Infinity : gates.heldBackUntilMs(claim.partition),
     );
     if (step.kind === 'nothing') return outcomes.release(claim, null);
-    const claimed = { claim, record, integration, admitted };
     if (step.kind === 'send') {
       return integration.takesOnlyPages ? attempts.attemptIfOpen(claimed, step) : attempts.attempt(claimed, step);
     }

@@ -14,7 +14,7 @@ export interface CallResult {
 
 /** The place of one due delivery in a `PhoneCall`. The call waits until the delivery has joined or left. */
 export interface CallSeat extends AdmittedDelivery {
-  /** Adds a page to the call. Resolves with null if the limit allows no call yet, and throws if storage fails. */
+  /** Adds a page to the call. Resolves with null if no call is placed now, and throws if storage fails. */
   join(part: CallPart): Promise<CallResult | null>;
 }
 
@@ -27,6 +27,8 @@ export class PhoneCall {
   private readonly result = Promise.withResolvers<CallResult | null>();
   /** The number of deliveries that have neither joined nor left. The call is placed when it reaches 0. */
   private undecided = 0;
+  /** Set if any page is left to another notifier. A call for the rest would use up the phone's limit before it. */
+  private isYielded = false;
 
   constructor(
     private readonly admitted: AdmittedDelivery,
@@ -45,7 +47,8 @@ export class PhoneCall {
       isDecided = true;
       this.undecided--;
       if (this.undecided > 0) return;
-      if (this.parts.length === 0) this.admitted.leave();
+      if (this.isYielded) this.result.resolve(this.admitted.yieldToPeers().then(() => null));
+      else if (this.parts.length === 0) this.admitted.leave();
       else this.result.resolve(this.place());
     };
     const join = (part: CallPart): Promise<CallResult | null> => {
@@ -53,8 +56,14 @@ export class PhoneCall {
       leave();
       return this.result.promise;
     };
+    const yieldToPeers = async (): Promise<void> => {
+      this.isYielded = true;
+      leave();
+      // All pages go back into the queue together, so that the other notifier covers them with one call.
+      await this.result.promise;
+    };
     // `place` reports the attempt once for the whole call.
-    return { join, leave, attempted: () => undefined };
+    return { join, leave, yieldToPeers, attempted: () => undefined };
   }
 
   private async place(): Promise<CallResult | null> {

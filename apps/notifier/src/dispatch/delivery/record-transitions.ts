@@ -7,10 +7,11 @@ import { listAlertNames } from '../../receivers/templates/alert-texts';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
 import type { ExpandedNotification } from '../../storage/notifications/alert-references';
 import { combineNotifications, isLater } from '../../storage/notifications/combine-notifications';
-import { isShortRateLimit, type DeliveryOutcome, getRequestedWaitMs } from '../../storage/notifications/delivery';
+import { isShortRateLimit, type FailedOutcome, getRequestedWaitMs } from '../../storage/notifications/delivery';
 import type { Integration } from '../../storage/notifications/integration';
 import {
   type DeliveredNotification,
+  type Failover,
   failPending,
   isInterrupted,
   isNotifiedAsFiring,
@@ -25,10 +26,9 @@ import {
   type ReceiverData,
   wasDelayedByRateLimit,
 } from '../../storage/notifications/notification-record';
+import { inheritFailover } from '../failover/failover';
 import { decideAcknowledgement } from '../flush-steps/notify-of-acknowledgements';
 import { decideNotification, filterOpenAlerts } from '../flush-steps/notify-of-changes';
-
-type Failure = Exclude<DeliveryOutcome, { kind: 'delivered' }>;
 
 /** What to do when a delivery becomes due: send the notification, or only update its record in the notification log. */
 export type DeliveryStep =
@@ -214,7 +214,7 @@ export function getReceiverData(
 export function applyFailure(
   record: NotificationRecord,
   attempted: PendingNotification,
-  outcome: Failure,
+  outcome: FailedOutcome,
   nowMs: number,
   jitter: number,
 ): { next: NotificationRecord; retryAtMs: number | null } {
@@ -243,11 +243,45 @@ export function applyFailure(
   return { next: { ...current, pending: { ...pending, deadlineMs: deadlineMs + waitMs } }, retryAtMs: nowMs + waitMs };
 }
 
+/**
+ * Returns the record after a failed request that another notifier is going to repeat, and when it may do so. The
+ * failure doesn't count as an attempt, and there is no backoff.
+ *
+ * `freshDeadlineMs` is the deadline of a notification that is decided now. It applies during the first attempt, so that
+ * a notifier that hangs can't use up the time of the others.
+ */
+export function applyFailover(
+  record: NotificationRecord,
+  attempted: PendingNotification,
+  outcome: FailedOutcome,
+  nowMs: number,
+  freshDeadlineMs: number,
+): { next: NotificationRecord; retryAtMs: number } {
+  const { attempts, queuedMs } = attempted;
+  const deadlineMs = attempts === 0 ? Math.max(attempted.deadlineMs, freshDeadlineMs) : attempted.deadlineMs;
+  const changes = { ...(queuedMs && { queuedMs }), deadlineMs, lastError: outcome.message };
+  const pending = record.pending && { ...record.pending, ...changes };
+  const next = { ...applyUnconfirmedAttempt(record, attempted, outcome, nowMs), pending };
+  return { next, retryAtMs: Math.min(nowMs + getRequestedWaitMs(outcome), deadlineMs) };
+}
+
+/** Stores the `failover` of the `attempted` notification in the pending one, even if that is its replacement. */
+export function setFailover(
+  record: NotificationRecord,
+  attempted: PendingNotification,
+  failover: Failover | undefined,
+): NotificationRecord {
+  const { pending } = record;
+  if (pending === null || failover === undefined) return record;
+  const isReplaced = pending.sequence !== attempted.sequence;
+  return { ...record, pending: { ...pending, failover: isReplaced ? inheritFailover(failover) : failover } };
+}
+
 /** Returns the record after an attempt that got no response, so the receiver may have accepted the notification. */
 export function applyUnconfirmedAttempt(
   record: NotificationRecord,
   attempted: PendingNotification,
-  { mayBeDelivered }: Failure,
+  { mayBeDelivered }: FailedOutcome,
   nowMs: number,
 ): NotificationRecord {
   if (mayBeDelivered !== true) return record;

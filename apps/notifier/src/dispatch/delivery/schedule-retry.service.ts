@@ -2,14 +2,16 @@ import { Injectable } from '@nestjs/common';
 import { Clock } from '@tocsin/common/time/clock';
 import type { LeasedClaim } from '@tocsin/state/due-queue/due-runner.task';
 import type { ExpandedNotification } from '../../storage/notifications/alert-references';
-import type { Delivered, DeliveryOutcome } from '../../storage/notifications/delivery';
+import { type FailedOutcome, getDeliveryDeadlineMs } from '../../storage/notifications/delivery';
 import { DeliveryQueue } from '../../storage/notifications/due-queues';
 import { isNotifiedAsFiring, type NotificationRecord } from '../../storage/notifications/notification-record';
 import { ActiveDispatch } from '../active-dispatch';
+import { decideFailover, type FailoverDecision } from '../failover/failover';
+import { Peers } from '../failover/peers';
 import type { ClaimedDelivery } from './claimed-delivery';
 import { DeliveryGates } from './delivery-gates.service';
 import { getCallDueMs, getDeliveryDueMs, getFloodPlace } from './delivery-order';
-import { applyFailure } from './record-transitions';
+import { applyFailover, applyFailure, setFailover } from './record-transitions';
 import { WaitingRetries } from './waiting-retries.task';
 
 /** The source of randomness for the backoff. */
@@ -18,11 +20,10 @@ export abstract class Jitter {
   abstract next(): number;
 }
 
-/** The outcome of an attempt that didn't deliver its notification. */
-export type FailedOutcome = Exclude<DeliveryOutcome, Delivered>;
-
 /** What follows a failed attempt. All times are in epoch ms. */
 interface RetryPlan {
+  /** Whether another notifier tries next. */
+  readonly decision: FailoverDecision;
   /** The record after the failure. */
   readonly next: NotificationRecord;
   /** When the backoff ends. Null if the notification has failed permanently. */
@@ -42,6 +43,7 @@ export class ScheduleRetryService {
   constructor(
     private readonly active: ActiveDispatch,
     private readonly gates: DeliveryGates,
+    private readonly peers: Peers,
     private readonly jitter: Jitter,
     deliveryQueue: DeliveryQueue,
     clock: Clock,
@@ -60,20 +62,34 @@ export class ScheduleRetryService {
     callRetryAtMs: number | undefined,
     nowMs: number,
   ): RetryPlan {
-    const { active, jitter } = this;
-    const { next, retryAtMs } = applyFailure(record, pending, outcome, nowMs, jitter.next());
+    const { active, peers, jitter } = this;
+    const decision = decideFailover(pending, outcome, peers.selfName, peers.list());
+    const noted = setFailover(record, pending, decision.failover);
+    const groupIntervalMs = active.groups.group(claim.id)?.route.groupIntervalMs ?? 0;
+    const freshDeadlineMs = getDeliveryDeadlineMs(nowMs, groupIntervalMs, integration.limits);
+    const { next, retryAtMs } =
+      decision.kind === 'fail over'
+        ? applyFailover(noted, pending, outcome, nowMs, freshDeadlineMs)
+        : applyFailure(noted, pending, decision.outcome, nowMs, jitter.next());
     const countAlerts = (alertname: string): number => active.groups.countAlerts(pending.group.receiver, alertname);
     const flood = getFloodPlace(claim.id, pending.alerts, countAlerts);
     const nextAttemptMs = retryAtMs && (callRetryAtMs ?? retryAtMs);
     // An attempt that the shutdown has canceled keeps its place, because no timer would give it back.
-    const keepsPlace = this.isStopping && outcome.reason === 'contextCanceled' && retryAtMs !== null;
+    const isStopped = this.isStopping && outcome.reason === 'contextCanceled' && retryAtMs !== null;
+    const keepsPlace = isStopped || (decision.kind === 'fail over' && nextAttemptMs === nowMs);
     const placeMs = integration.takesOnlyPages
       ? getCallDueMs(next, pending.alerts.filter(isNotifiedAsFiring), pending.decidedAtMs, flood)
       : getDeliveryDueMs(next, pending.decidedAtMs, flood);
     const dueMs = keepsPlace ? claim.dueMs : this.getRetryDueMs(claim.partition, next, nextAttemptMs, placeMs);
     // The pages of a failed call are retried together, so they don't get their priority back one by one.
     const hasLostPlace = retryAtMs !== null && dueMs === retryAtMs && callRetryAtMs === undefined;
-    return { next, retryAtMs, dueMs, priorityDueMs: hasLostPlace ? getDeliveryDueMs(next, nowMs, flood) : null };
+    return {
+      decision,
+      next,
+      retryAtMs,
+      dueMs,
+      priorityDueMs: hasLostPlace ? getDeliveryDueMs(next, nowMs, flood) : null,
+    };
   }
 
   /** Gives a retry its priority back after its backoff. Call it once the plan has been stored. */

@@ -19,6 +19,7 @@ import {
   type NotifyVerdict,
   type PendingNotification,
 } from '../../storage/notifications/notification-record';
+import { inheritFailover } from '../failover/failover';
 import { closeMuted } from './close-muted';
 import { closeResolvedGroup } from './close-resolved-group';
 import {
@@ -201,6 +202,7 @@ function applyDraft(
     decidedAtMs: nowMs,
     deadlineMs: getDeliveryDeadlineMs(nowMs, groupIntervalMs, limits),
     attempts: 0,
+    ...(record.pending?.failover && { failover: inheritFailover(record.pending.failover) }),
     lastError: null,
     alerts: ignoresAcknowledgements ? alerts().map(withoutAcknowledger) : alerts(),
     ...(withheld && { withheld }),

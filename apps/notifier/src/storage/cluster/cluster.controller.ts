@@ -51,7 +51,7 @@ export function clusterJson(
 }
 
 function instanceJson({ name, address, details = {} }: Instance): ClusterInstance {
-  // `GET /health` serves the report.
-  const { report: _, ...hashes } = details;
+  // `GET /health` serves the report, and `deliveries` is only for the other notifiers.
+  const { report: _report, deliveries: _deliveries, ...hashes } = details;
   return { name, address, ...hashes };
 }

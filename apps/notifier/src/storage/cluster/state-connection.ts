@@ -1,3 +1,4 @@
+import type { TextMap } from '@tocsin/go/maps';
 import { type Instance, type InstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import type { QueueStatus } from '@tocsin/state/queue/queue-status.client';
 import type { StateStatus } from './state-status';
@@ -19,6 +20,8 @@ export abstract class StateConnection {
   abstract notifiedGroupIds(): Iterable<string>;
   /** Returns null until `join` has finished. */
   abstract instances(): InstanceRegistry | null;
+  /** Returns the other notifiers, including those that have only just gone missing. Empty in outage mode. */
+  abstract listPeers(): readonly Instance[];
   /**
    * Returns the last heartbeat of any evaluator in Redis, epoch ms. Null if there is none, or if Redis is not used or
    * unavailable.
@@ -28,6 +31,6 @@ export abstract class StateConnection {
   abstract listEvaluators(): Promise<readonly Instance[]>;
   /** Returns the status of the queue `alerts`. Null if Redis is not used or unavailable. */
   abstract readQueueStatus(): Promise<QueueStatus | null>;
-  /** Announces this notifier to the others. `address` is its `host:port`. */
-  abstract join(address: string): Promise<void>;
+  /** Announces this notifier to the others. `address` is its `host:port`, and each heartbeat carries `details`. */
+  abstract join(address: string, details: () => TextMap): Promise<void>;
 }

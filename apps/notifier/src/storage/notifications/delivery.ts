@@ -1,4 +1,5 @@
 import type { RateLimit } from '@tocsin/common/time/token-bucket';
+import type { FailureReason } from './failure-reason';
 import { isUntried, type NotificationRecord, type PendingNotification, type ReceiverData } from './notification-record';
 
 /** The limits on an integration's delivery attempts, from its own or the global `delivery:` section (Tocsin only). */
@@ -84,6 +85,9 @@ export function getAttemptTimeoutMs(
 /** The result of one delivery attempt. Tocsin retries a `retryable` failure, but not a `rejected` notification. */
 export type DeliveryOutcome = Delivered | Retryable | ({ kind: 'rejected' } & Failure);
 
+/** The outcome of an attempt that didn't deliver its notification. */
+export type FailedOutcome = Exclude<DeliveryOutcome, Delivered>;
+
 type Retryable = Failure & {
   kind: 'retryable';
   /** How long the receiver asked to wait. */
@@ -110,16 +114,6 @@ interface Failure {
   /** The request was sent, but no response came: the receiver may have accepted the notification. */
   mayBeDelivered?: true;
 }
-
-/** The cause of a failed attempt, which is the `reason` label of `alertmanager_notifications_failed_total`. */
-export type FailureReason =
-  | 'authError'
-  | 'rateLimited'
-  | 'clientError'
-  | 'serverError'
-  | 'contextCanceled'
-  | 'contextDeadlineExceeded'
-  | 'other';
 
 /** Maximum wait that a receiver can request. A longer one would delay urgent notifications too much. */
 export const MAX_REQUESTED_WAIT_MS = 300_000;

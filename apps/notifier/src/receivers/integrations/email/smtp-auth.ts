@@ -1,5 +1,5 @@
 import { type Result, type TextResult, toFailure } from '@tocsin/go/failure';
-import type { FailureReason } from '../../../storage/notifications/delivery';
+import type { FailureReason } from '../../../storage/notifications/failure-reason';
 import type { EmailConfig } from './email.schema';
 
 /** The address of an SMTP server, and how to negotiate TLS with it. */
