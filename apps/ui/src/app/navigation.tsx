@@ -22,7 +22,7 @@ export function Navigation({ current, onHelp }: { current: string; onHelp: () =>
   const failingRules = useMemo(() => countFailingRules(alerts), [alerts]);
   const { targetsDown = 0 } = evaluator;
   const statusProblems = countIf(failedChecks, ({ check }) =>
-    ['configuration', 'senders', 'processes'].includes(check),
+    ['configuration', 'senders', 'cluster', 'processes'].includes(check),
   );
   const problems = failedNotifications + failingRules + targetsDown + statusProblems;
   const { data: report } = useShadowReport();

@@ -14,6 +14,7 @@ const CHECK_ICONS: Readonly<Record<CheckName, ComponentType>> = {
   notifications: SendIcon,
   buttons: SendIcon,
   storage: ServerIcon,
+  cluster: ServerIcon,
   processes: ServerIcon,
   memory: ServerIcon,
 };
@@ -24,7 +25,7 @@ const CHECK_ICONS: Readonly<Record<CheckName, ComponentType>> = {
  */
 export function CheckChain({ checks }: { checks: readonly HealthCheck[] }) {
   const shown = checks.filter(({ name, status }) =>
-    name === 'senders' ? status === 'pending' : name !== 'storage' && name !== 'processes',
+    name === 'senders' ? status === 'pending' : !['storage', 'cluster', 'processes'].includes(name),
   );
   return (
     <ol className={classes.chain} aria-label="Checks">

@@ -17,6 +17,7 @@ export const CHECKS: Readonly<Record<CheckName, { title: string; href: string; l
   notifications: { title: 'Notifications', href: '#/receivers', linkText: 'Show receivers' },
   buttons: { title: 'Buttons', href: '#/status', linkText: 'Show status' },
   storage: { title: 'Storage', href: '#/status', linkText: 'Show status' },
+  cluster: { title: 'Cluster', href: '#/status', linkText: 'Show status' },
   processes: { title: 'Processes', href: '#/status', linkText: 'Show status' },
   memory: { title: 'Memory', href: '#/history', linkText: 'Show rejected alerts' },
 };

@@ -10,6 +10,7 @@ import { ConfigFilesService } from './config-files.service';
 import { DeliveryFactsService } from './delivery-facts.service';
 import { EvaluatorFactsService } from './evaluator-facts.service';
 import { EvaluatorStatusService } from './evaluator-status.service';
+import { FaultAlertService } from './fault-alert.service';
 import { HealthController } from './health.controller';
 import { HealthService } from './health.service';
 import { InstallationFactsService } from './installation-facts.service';
@@ -25,6 +26,7 @@ import { UnloadedChangesService } from './unloaded-changes.service';
     DeliveryFactsService,
     EvaluatorFactsService,
     EvaluatorStatusService,
+    FaultAlertService,
     HealthService,
     InstallationFactsService,
     RestartAlertService,

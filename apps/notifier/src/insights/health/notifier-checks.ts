@@ -157,6 +157,28 @@ export function checkStorage(redisUnavailableSince: string | null, writeProblem:
   return [toResult('storage', 'Not saved', ['State is kept in memory only'], [finding])];
 }
 
+/** Checks that no member depends on the others to do its work. Returns a result only if one does. */
+export function checkCluster(members: readonly Member[]): CheckResult[] {
+  const findings = members.flatMap(({ role, address, report }): Finding[] => {
+    if (report?.fault === undefined) return [];
+    const { hostname, fault } = report;
+    const sharesHost = members.some(
+      (one) => one.role === role && one.address !== address && one.report?.hostname === hostname,
+    );
+    const title = `The ${role} on ${sharesHost ? `${hostname} (${address})` : hostname} can't ${fault.task}`;
+    const detail = [
+      `Another ${role} has been covering for it since `,
+      { time: fault.since },
+      `. Last error: ${fault.error}`,
+    ];
+    return [{ status: 'warning', title, detail }];
+  });
+  if (findings.length === 0) return [];
+  return [
+    toResult('cluster', `${findings.length} of ${members.length} failing`, ['Other members are covering'], findings),
+  ];
+}
+
 /** Checks that no member has had an unhandled error. Returns a result only if one has. */
 export function checkProcesses(members: readonly Member[]): CheckResult[] {
   const affected = members.flatMap(({ role, report }) => {

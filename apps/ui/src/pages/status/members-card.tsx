@@ -30,7 +30,11 @@ export function MembersCard({ members, cluster }: { members: readonly Member[]; 
                 lead={<ServerIcon />}
                 title={report?.hostname ?? name}
                 note={isSelf ? `${role}, this one` : role}
-                detail={address}
+                detail={
+                  <>
+                    {address} {report?.fault && <StatusText tone="warning">Can't {report.fault.task}</StatusText>}
+                  </>
+                }
               />
               <Cell>{report?.version}</Cell>
               <Cell>{report && <TimeFromNow at={report.startedAt} isShort />}</Cell>
