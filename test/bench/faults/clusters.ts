@@ -5,10 +5,10 @@ import { type RunningProcess } from '../../support/process';
 import { Prometheus } from '../../support/prometheus';
 import { type Started } from '../../support/started';
 import { TempDirectory } from '../../support/temp-directory';
-import { startEvaluator, startNotifier, startStandalone, type Tocsin } from '../../support/tocsin';
+import { startEvaluator, startNotifier, startStandalone, type Tocsin, type TocsinOptions } from '../../support/tocsin';
 import { waitFor } from '../../support/wait-for';
 import { startVmalert } from '../evaluator-target';
-import { type Layout, writeScrapeConfig, type Zone } from './infrastructure';
+import { type Layout, START_LIMIT_MS, writeScrapeConfig, type Zone } from './infrastructure';
 import { createScrapeConfigs, formatNotifierConfig, formatRules } from './workload';
 
 /** The running programs that a scenario measures. */
@@ -38,7 +38,7 @@ export const TOCSIN: Contender = {
     for (const { receiverLink, redisLink, metricsLink } of zones) {
       const directory = new TempDirectory();
       directory.write('webhook-url', receiverLink.url);
-      const options = { config, directory, redis: { url: redisLink.url, prefix: 'tocsin' } };
+      const options = { ...createOptions(redisLink.url), config, directory };
       if (isStandalone) {
         const flags = [`--evaluator.config.file=${writeScrapeConfig(directory, metricsLink.url)}`];
         instances.push(await started.add(startStandalone({ ...options, ruleFile, flags })));
@@ -51,13 +51,17 @@ export const TOCSIN: Contender = {
     if (!isStandalone) {
       const flags = notifierUrls.map((url) => `--notifier.url=${url}`);
       for (const { redisLink, metricsLink } of zones) {
-        const redis = { url: redisLink.url, prefix: 'tocsin' };
-        instances.push(await started.add(startEvaluator({ ruleFile, redis, datasourceUrl: metricsLink.url, flags })));
+        const options = { ...createOptions(redisLink.url), ruleFile, datasourceUrl: metricsLink.url, flags };
+        instances.push(await started.add(startEvaluator(options)));
       }
     }
     return { notifierUrls, processes: instances.map(({ process }) => process) };
   },
 };
+
+function createOptions(redisUrl: string): TocsinOptions {
+  return { redis: { url: redisUrl, prefix: 'tocsin' }, startLimitMs: START_LIMIT_MS };
+}
 
 /** Returns a cluster of Alertmanagers that get their alerts from vmalert, or from Prometheus if the replicas scrape. */
 export function createPeers(alertmanager: string, vmalert: string): Contender {

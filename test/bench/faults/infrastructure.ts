@@ -9,6 +9,9 @@ import { FaultyRedis } from './faulty-redis';
 import { TcpProxy } from './tcp-proxy';
 import { createScrapeConfigs } from './workload';
 
+/** Dozens of processes start at the same time, which takes a while on a small machine. */
+export const START_LIMIT_MS = 120_000;
+
 /** How a cluster differs from the usual two evaluators and two notifiers. */
 export interface Layout {
   /** Each replica scrapes the exporter itself, instead of querying a shared datasource. */
@@ -65,7 +68,7 @@ async function startDatasource(exporterUrl: string, started: Started): Promise<s
   const directory = new TempDirectory();
   const config = '{ route: { receiver: none }, receivers: [{ name: none }] }';
   const flags = [`--evaluator.config.file=${writeScrapeConfig(directory, exporterUrl)}`];
-  const store = await started.add(startStandalone({ directory, config, flags }));
+  const store = await started.add(startStandalone({ directory, config, flags, startLimitMs: START_LIMIT_MS }));
   return store.evaluatorUrl;
 }
 

@@ -116,8 +116,10 @@ function saveEvidence({ logs, ...observation }: RecordedRun, findings: Findings)
 }
 
 function describeResult({ scenario, contender, findings }: Result): string {
+  const name = `${scenario.name}, ${contender.title}`;
+  if (findings === null) return `${name}: not measured`;
   const cells = formatCells(findings).map((cell, at) => `${COLUMNS[at]?.toLowerCase()}: ${cell}`);
-  return `${scenario.name}, ${contender.title}: ${cells.join('; ')}`;
+  return `${name}: ${cells.join('; ')}`;
 }
 
 function formatRow({ scenario, contender, findings }: Result): string[] {
