@@ -1,5 +1,6 @@
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { FakeDatasource, vector } from '@tocsin/evaluator/datasource/fake-datasource';
+import { getLatestEvaluationTime, getSchedule } from '@tocsin/evaluator/evaluation/scheduling/group-schedule';
 import type { SeriesSample, SeriesWriter } from '@tocsin/evaluator/recording/series-writer';
 import { aRuleGroup } from '@tocsin/evaluator/testing/a-rule-group';
 import type { HttpResult } from '@tocsin/http/client/http-result';
@@ -7,7 +8,14 @@ import { isResolved } from '@tocsin/labels/alert';
 import { formatLabelSet } from '@tocsin/labels/label-set';
 import { type Random, randomFrom } from '../../support/random';
 import { settle, withoutTurns } from '../settle';
-import { GRACE_MS, ModelEvaluator, ModelRedis, type RedisFault, type Surroundings } from './model-evaluator';
+import {
+  GRACE_MS,
+  ModelEvaluator,
+  ModelRedis,
+  type QueryFault,
+  type RedisFault,
+  type Surroundings,
+} from './model-evaluator';
 import { ModelNotifier } from './model-notifier';
 
 const [SECOND, MINUTE] = [1_000, 60_000];
@@ -61,10 +69,11 @@ class Trace implements Surroundings {
     return aRuleGroup({
       name,
       intervalMs: INTERVAL_MS,
-      rules: rules.map((rule) => ({ ...rule, expr: rule.alert, on_no_data: 'resolve' })),
+      rules: rules.map((rule) => ({ ...rule, expr: rule.alert, on_no_data: 'resolve', on_error: 'resolve' })),
     });
   });
   readonly writer: SeriesWriter | null;
+  readonly queryFaults = new Map<number, QueryFault>();
   readonly events: string[] = [];
   private readonly problems: readonly Problem[];
   private readonly evaluators: ModelEvaluator[] = [];
@@ -97,7 +106,10 @@ class Trace implements Surroundings {
     const machines = this.random.pick([2, 2, 3]);
     for (let machine = 0; machine < machines; machine++) this.startEvaluator(machine);
     // Between two faults, every evaluator copies the states once.
-    for (let atMs = START_MS + 90 * SECOND; atMs < END_MS;) atMs = this.planFault(atMs, machines) + 90 * SECOND;
+    for (let atMs = START_MS + 90 * SECOND; atMs < END_MS;) {
+      const isQueryFault = this.random.integer(0, 3) === 0;
+      atMs = (isQueryFault ? this.planQueryFault(atMs, machines) : this.planFault(atMs, machines)) + 90 * SECOND;
+    }
     for (let untilMs = START_MS; untilMs < END_MS; untilMs += SECOND) {
       do await settle();
       while (this.clock.fireNext(untilMs));
@@ -187,6 +199,30 @@ class Trace implements Surroundings {
     return untilMs;
   }
 
+  /** Plans that the queries of some evaluators, but never all, fail or hang. Returns the end of the fault. */
+  private planQueryFault(fromMs: number, machines: number): number {
+    const { random, clock } = this;
+    const untilMs = fromMs + random.integer(MINUTE, 6 * MINUTE);
+    const healthy = random.integer(0, machines - 1);
+    for (let count = random.integer(1, machines - 1); count > 0; count--) {
+      const machine = (healthy + count) % machines;
+      const fault = random.pick(['fail', 'hang'] as const);
+      const isRestarted = random.integer(0, 3) === 0;
+      clock.setTimer(fromMs - START_MS, () => {
+        this.log(`the queries of evaluator ${machine} ${fault} until ${timeText(untilMs)}`);
+        this.queryFaults.set(machine, fault);
+        if (!isRestarted) return;
+        this.log(`evaluator ${machine} restarts`);
+        this.evaluators[machine]?.pause();
+        this.startEvaluator(machine);
+      });
+    }
+    clock.setTimer(untilMs - START_MS, () => this.queryFaults.clear());
+    // Only the handoff may delay alerts. The rest of the fault, and its end, must go unnoticed.
+    this.faults.push({ fromMs, untilMs: fromMs + LONGEST_GAP_MS });
+    return untilMs;
+  }
+
   private respond(expr: string, atMs: number) {
     if (expr.includes('ALERTS_FOR_STATE')) {
       const samples = [...this.written.values()].filter(({ labels }) => expr.includes(labels['alertname'] ?? ''));
@@ -199,7 +235,8 @@ class Trace implements Surroundings {
         ...Array.from(times, ([alertname, writtenAtMs]) => ({ labels: { alertname }, value: writtenAtMs / SECOND })),
       );
     }
-    this.evaluatedAtMs.set(expr, this.clock.nowMs());
+    const isProbe = this.groups.every((group) => getLatestEvaluationTime(getSchedule(group), atMs) !== atMs);
+    if (!isProbe) this.evaluatedAtMs.set(expr, this.clock.nowMs());
     const found = this.problems.filter(
       ({ rule, fromMs, untilMs }) => rule.alert === expr && fromMs <= atMs && atMs < untilMs,
     );

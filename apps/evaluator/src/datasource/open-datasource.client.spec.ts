@@ -15,9 +15,9 @@ function parsed(text: string) {
   return parsed.expression;
 }
 
-const SETTINGS = { lookbackMs: 300_000, scrapeFailures: async () => [] };
+const SETTINGS = { lookbackMs: 300_000, summarizeTargets: async () => null, scrapeFailures: async () => [] };
 
-const source: Pick<MetricsStore, 'queryAll' | 'lookbackMs' | 'scrapeFailures'> = {
+const source: Pick<MetricsStore, 'queryAll' | 'lookbackMs' | 'scrapeFailures' | 'summarizeTargets'> = {
   ...SETTINGS,
   queryAll: async (expressions, atMs) => {
     evaluated.push([...expressions]);

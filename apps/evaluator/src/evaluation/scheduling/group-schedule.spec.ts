@@ -1,10 +1,13 @@
 import { describe, expect, it } from 'vitest';
+import { encodeHealth, HEALTHY } from '../../cluster/replica-health';
+import { aRuleGroup } from '../../testing/a-rule-group';
 import {
   getLatestEvaluationTime,
   METRICS_SINCE,
   countMissedEvaluations,
   getNextEvaluationTime,
   choosePreferredInstance,
+  listCandidates,
   getSchedule,
 } from './group-schedule';
 
@@ -68,14 +71,14 @@ const groups = Array.from({ length: 300 }, (_, n) => `group-${n}`);
 
 describe('choosePreferredInstance', () => {
   it('returns null without live instances', () => {
-    expect(choosePreferredInstance('g', [], 0)).toBeNull();
+    expect(choosePreferredInstance('g', [])).toBeNull();
   });
 
   it('distributes groups evenly, regardless of the order of instances', () => {
     const counts = new Map<string | null, number>();
     for (const group of groups) {
-      const name = choosePreferredInstance(group, live('a-1', 'a-2', 'a-3'), 0);
-      expect(choosePreferredInstance(group, live('a-3', 'a-1', 'a-2'), 0)).toBe(name);
+      const name = choosePreferredInstance(group, live('a-1', 'a-2', 'a-3'));
+      expect(choosePreferredInstance(group, live('a-3', 'a-1', 'a-2'))).toBe(name);
       counts.set(name, (counts.get(name) ?? 0) + 1);
     }
     for (const name of ['a-1', 'a-2', 'a-3']) expect(counts.get(name)).toBeGreaterThan(60);
@@ -83,11 +86,14 @@ describe('choosePreferredInstance', () => {
 
   it('moves only the groups of an instance that leaves', () => {
     for (const group of groups) {
-      const before = choosePreferredInstance(group, live('a', 'b', 'c'), 0);
-      const after = choosePreferredInstance(group, live('a', 'c'), 0);
+      const before = choosePreferredInstance(group, live('a', 'b', 'c'));
+      const after = choosePreferredInstance(group, live('a', 'c'));
       if (before !== 'b') expect(after).toBe(before);
     }
   });
+});
+
+describe('listCandidates', () => {
   const HOUR_MS = 3_600_000;
 
   it.each([
@@ -99,7 +105,18 @@ describe('choosePreferredInstance', () => {
     const instances = live('a', 'b').map((instance, at) => {
       return { ...instance, details: { [METRICS_SINCE]: String([sinceMs, otherSinceMs][at]) } };
     });
-    const preferred = new Set(groups.map((group) => choosePreferredInstance(group, instances, 100 * HOUR_MS)));
-    expect([...preferred].sort()).toEqual(expected);
+    expect(listCandidates(aRuleGroup(), instances, 100 * HOUR_MS).map(({ name }) => name)).toEqual(expected);
+  });
+
+  it.each([
+    [false, 'old'],
+    [true, 'new'],
+  ])('prefers a new store to one that misses targets only once that is confirmed (%s)', (isConfirmed, name) => {
+    const health = encodeHealth({ ...HEALTHY, shortfall: { sinceMs: 99 * HOUR_MS, isConfirmed } });
+    const instances = [
+      { name: 'old', address: '', details: health },
+      { name: 'new', address: '', details: { [METRICS_SINCE]: String(99 * HOUR_MS) } },
+    ];
+    expect(listCandidates(aRuleGroup(), instances, 100 * HOUR_MS)).toMatchObject([{ name }]);
   });
 });

@@ -5,10 +5,12 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { sleep } from '@tocsin/common/time/clock';
 import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
 import { LEASE_MS } from '@tocsin/state/due-queue/due-queue';
-import type { Instance, InstanceRegistry } from '@tocsin/state/instance/instance-registry';
+import type { Instance } from '@tocsin/state/instance/instance-registry';
 import { beforeEach, describe, expect, it } from 'vitest';
+import { NO_DATASOURCE } from '../../datasource/datasource';
 import { EvaluatorMetrics } from '../../rules/metrics/evaluator.metrics';
 import type { RuleGroup } from '../../rules/rule-group';
+import { aReplica } from '../../testing/a-replica';
 import { aRuleGroup } from '../../testing/a-rule-group';
 import { memoryStore } from '../../testing/memory-store';
 import { getNextEvaluationTime, choosePreferredInstance, getSchedule } from './group-schedule';
@@ -46,13 +48,12 @@ function openQueue(): DiskDueQueue {
 
 /** Starts an instance. `takesMs`: duration of an evaluation. */
 function anInstance(name: string, takesMs: (group: RuleGroup) => number = () => 0) {
-  const self = { name, address: '' };
+  const { self, order } = aReplica({ name, live: () => live, datasource: NO_DATASOURCE, groups: [], clock: wall });
   live.push(self);
-  const instances: InstanceRegistry = { self, live: () => live };
   const registry = new MetricsRegistry();
   const scheduler = new GroupSchedulerService(
     queue,
-    instances,
+    order,
     {
       evaluate: async (group, evaluationTimeMs, signal) => {
         evaluated.push({ by: name, group: group.name, evaluationTimeMs, atMs: clock.nowMs() });
@@ -93,7 +94,6 @@ function instancesFor(group: RuleGroup): [string, string] {
     choosePreferredInstance(
       group.id,
       names.map((name) => ({ name, address: '' })),
-      0,
     ) ?? '';
   return [preferred, names.find((name) => name !== preferred) ?? ''];
 }

@@ -19,12 +19,13 @@ const CANCEL_AFTER_MS = 5_000;
 export class QueuedSamplesSender {
   private readonly runner: DueRunner;
   private readonly stopping = new AbortController();
-  private readonly cancelling = new AbortController();
+  private cancelling = new AbortController();
   private readonly load = new Map<string, number>();
 
   constructor(
     private readonly queue: SampleQueue,
     private readonly due: DueQueue,
+    /** Returns the targets that this evaluator may send to right now, by ID. */
     private readonly targets: () => ReadonlyMap<string, RemoteWriteTarget>,
     private readonly metrics: RemoteWriteMetrics,
     private readonly clock: Clock,
@@ -54,6 +55,13 @@ export class QueuedSamplesSender {
     const cancelling = this.clock.setTimer(CANCEL_AFTER_MS, () => this.cancelling.abort());
     await this.runner.stop();
     cancelling.cancel();
+  }
+
+  /** Cancels the running requests. Their samples stay queued for whichever evaluator claims them next. */
+  cancelRequests(): void {
+    this.cancelling.abort();
+    this.cancelling = new AbortController();
+    setMaxListeners(0, this.cancelling.signal);
   }
 
   private partitions(): PartitionCapacity[] {
@@ -103,7 +111,7 @@ export class QueuedSamplesSender {
 
   private async write(target: RemoteWriteTarget, records: readonly SampleRecord[], claim: LeasedClaim) {
     const rejected = await target.write(records.flatMap(splitRecord), {
-      maySend: () => claim.isHeld(),
+      maySend: () => claim.isHeld() && this.targets().has(claim.partition),
       stopping: this.stopping.signal,
       cancelling: this.cancelling.signal,
     });

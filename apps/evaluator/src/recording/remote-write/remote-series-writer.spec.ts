@@ -10,7 +10,8 @@ import { RemoteStore } from '@tocsin/remote-write/testing/remote-store';
 import { encodeLabels, encodeWriteRequest } from '@tocsin/remote-write/write-request';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import type { ReplicaHealthService } from '../../cluster/replica-health.service';
 import { memoryStore } from '../../testing/memory-store';
 import type { SeriesSample } from '../series-writer';
 import { seriesWriterContract } from '../series-writer.contract';
@@ -56,7 +57,18 @@ async function open(configs: readonly RemoteWriteConfig[] = [remote()], external
   const samplesDue = new DiskDueQueue({ queue: SAMPLES_QUEUE, store: new MemoryStore(), clock });
   const samples = new DiskSampleQueue({ store: disk, due: samplesDue, clock });
   const registry = new MetricsRegistry(false);
-  const series = new RemoteWriteService({ samples, samplesDue }, http, registry, nullLog);
+  const health = { isCovered: () => false, onCovered: vi.fn<ReplicaHealthService['onCovered']>() };
+  const cover = () => {
+    health.isCovered = () => true;
+    for (const [listener] of health.onCovered.mock.calls) listener();
+  };
+  const series = new RemoteWriteService(
+    { samples, samplesDue },
+    http,
+    registry,
+    nullLog,
+    health as unknown as ReplicaHealthService,
+  );
   opened.push(series);
   await series.writer.prepare(configs, externalLabels).use();
   series.start();
@@ -67,7 +79,7 @@ async function open(configs: readonly RemoteWriteConfig[] = [remote()], external
     const { values = [] } = (await registry.getMetricsAsJSON()).find((one) => one.name === name) ?? {};
     return values.reduce((sum, { value }) => sum + value, 0);
   };
-  return { writer: series.writer, stop: () => series.stop(), write, metric };
+  return { writer: series.writer, stop: () => series.stop(), write, metric, samplesDue, cover };
 }
 
 const sample = (name: string, second: number, value: SeriesSample['value'] = second): SeriesSample => {
@@ -83,6 +95,16 @@ seriesWriterContract('RemoteSeriesWriter', async () => ({
 }));
 
 describe('RemoteSeriesWriter', () => {
+  it('stops retrying, and leaves the samples to the others, once another evaluator covers for this one', async () => {
+    store.interfere = () => ({ status: 502, body: 'no route to host' });
+    const { write, samplesDue, cover } = await open();
+    expect(await write([sample('a', 1)], 'written')).toMatchObject({ kind: 'delayed' });
+    cover();
+    await expect
+      .poll(() => samplesDue.claimMembers('id', ['g'], 1_000), { timeout: 4_000 })
+      .toMatchObject([{ kind: 'claimed' }]);
+  });
+
   it('sends headers, external labels and stale markers like Prometheus', async () => {
     const { write } = await open(undefined, { cluster: 'a', job: 'external' });
     const labels = { __name__: 'up', job: 'own' };
