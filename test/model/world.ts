@@ -70,6 +70,8 @@ export class World {
   faults: FaultRates = NO_FAULTS;
   /** The shared state is unavailable until this time. */
   unavailableUntilMs = -Infinity;
+  /** Returns whether the shared state works for the moment, although `unavailableUntilMs` hasn't passed. */
+  isBrieflyUp: () => boolean = () => false;
   readonly rejections: CommandRejections;
   /** When the shared state lost its data last. */
   lostDataMs = -Infinity;
@@ -111,7 +113,7 @@ export class World {
   isSkewed = false;
 
   get isUnavailable(): boolean {
-    return this.nowMs < this.unavailableUntilMs;
+    return this.nowMs < this.unavailableUntilMs && !this.isBrieflyUp();
   }
 
   /** Returns the error for a rejected command, or null if the command is allowed. */

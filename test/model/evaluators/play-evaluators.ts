@@ -7,6 +7,7 @@ import type { HttpResult } from '@tocsin/http/client/http-result';
 import { isResolved } from '@tocsin/labels/alert';
 import { formatLabelSet } from '@tocsin/labels/label-set';
 import { type Random, randomFrom } from '../../support/random';
+import { type Flapping, isBrieflyUp, randomFlapping } from '../flapping';
 import { settle, withoutTurns } from '../settle';
 import {
   GRACE_MS,
@@ -80,6 +81,8 @@ class Trace implements Surroundings {
   private readonly faults: Span[] = [];
   /** What is wrong with Redis, by machine. */
   private readonly redisFaults = new Map<number, RedisFault>();
+  /** The rhythm of the current Redis fault. Undefined if it is continuous. */
+  private flapping: Flapping | undefined;
   private readonly notifier = new ModelNotifier(this.clock);
   /** Notifier 0 always responds. Notifier 1 may be down, or so slow that later messages overtake its requests. */
   private secondNotifier: 'up' | 'down' | 'slow' = 'up';
@@ -122,6 +125,7 @@ class Trace implements Surroundings {
   }
 
   faultFor(machine: number): RedisFault | null {
+    if (isBrieflyUp(this.flapping, this.clock.nowMs())) return null;
     return this.redisFaults.get(machine) ?? null;
   }
 
@@ -165,6 +169,8 @@ class Trace implements Surroundings {
     const cutOff = random.pick([null, null, null, random.integer(0, machines - 1)]);
     const isEmptied = kind === 'away' && cutOff === null && random.integer(0, 1) === 0;
     const machine = random.integer(0, machines - 1);
+    const flapping = random.integer(0, 2) === 0 ? randomFlapping(random) : undefined;
+    at(fromMs, `a fault begins, ${flapping ? 'on and off' : 'without breaks'}`, () => (this.flapping = flapping));
     if (isEmptied) at(backMs, 'Redis is emptied', () => this.redis.empty());
     for (let one = 0; kind !== null && one < machines; one++) {
       if (one !== (cutOff ?? one)) continue;

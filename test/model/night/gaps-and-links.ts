@@ -1,17 +1,22 @@
 import { type Random, randomFrom } from '../../support/random';
+import { randomFlapping } from '../flapping';
 import { ALERTS, MINUTE_MS, type Night, type NightEvent, PEOPLE, SECOND_MS } from './night';
 
 /**
  * Adds a Redis outage or downtime to the escalation of every third night, with things that happen during it. Also lets
- * people use links, and send their requests to one notifier during an outage.
+ * people use links, and send their requests to one notifier during an outage. In half of the longer outages, Redis flaps.
  */
 export function addGapsAndLinks(night: Night): Night {
   const random = randomFrom(night.seed ^ 0x6a95);
+  const rhythms = randomFrom(night.seed ^ 0xf1a9);
   // Gaps must not overlap, and notifiers in outage mode don't crash.
   const hasTrouble = night.events.some(({ kind }) => ['outage', 'trap', 'jump'].includes(kind));
   const gap = !hasTrouble && random.integer(0, 2) === 0 ? randomGap(night, random) : [];
   const events = [...night.events, ...gap].map((event): NightEvent => {
     const via = random.integer(0, 1);
+    if (event.kind === 'outage' && event.forMs >= MINUTE_MS && rhythms.integer(0, 1) === 0) {
+      return { ...event, flapping: randomFlapping(rhythms) };
+    }
     if (event.kind === 'override' || event.kind === 'unacknowledges') return { ...event, via };
     if (event.kind !== 'acknowledges' && event.kind !== 'reassigns') return event;
     if (random.integer(0, 2) > 0) return { ...event, via };

@@ -9,8 +9,10 @@ import { IntegrationRegistry } from '@tocsin/notifier/receivers/configured.integ
 import { buildRouteTree } from '@tocsin/notifier/routing/route';
 import { DEFAULT_LIMITS } from '@tocsin/notifier/storage/notifications/delivery';
 import { type DueQueue, LEASE_MS, POISON_INTERVAL_MS } from '@tocsin/state/due-queue/due-queue';
+import { STEADY_MS } from '@tocsin/state/redis/grace-period';
 import { randomFrom } from '../../support/random';
 import { GRACE_MS } from '../connection';
+import { type Flapping, isBrieflyUp } from '../flapping';
 import { ModelNotifier } from '../model-notifier';
 import type { Installation } from '../model-reloads';
 import { CallersClock, type PortCall } from '../ports';
@@ -105,6 +107,8 @@ export class NightCluster {
     world.onDisturbed = ({ name, isAlive, pausedUntilMs }) => {
       const pausedMs = Math.max(0, pausedUntilMs - world.nowMs);
       const what = !isAlive ? 'crashes' : pausedMs > 0 ? 'is paused' : 'gets an error from Redis';
+      // Errors during a Redis outage excuse no further delay. Otherwise, flapping could stop all pages unnoticed.
+      if (isAlive && pausedMs === 0 && world.isUnavailable) return;
       this.disturb(pausedMs + RECOVERY_MS, `${name} ${what}`);
     };
     world.onCrash = ({ name }) => {
@@ -141,9 +145,12 @@ export class NightCluster {
     this.crashAll();
   }
 
-  beginRedisOutage(forMs: number): void {
+  /** With `flapping`, the outage includes the time for which Redis must work before the notifiers trust it again. */
+  beginRedisOutage(forMs: number, flapping?: Flapping): void {
     const { world } = this;
-    world.unavailableUntilMs = world.nowMs + forMs;
+    const fromMs = world.nowMs;
+    world.unavailableUntilMs = fromMs + forMs - (flapping ? STEADY_MS : 0);
+    world.isBrieflyUp = () => isBrieflyUp(flapping, world.nowMs - fromMs);
     this.disturb(Math.min(forMs, GRACE_MS) + RECOVERY_MS);
     this.calmMs = world.nowMs + forMs;
     this.after(forMs, () => this.disturb(RECOVERY_MS));
