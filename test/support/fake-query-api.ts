@@ -1,4 +1,5 @@
 import { createServer, type IncomingMessage, type Server } from 'node:http';
+import { PROBE_COMMENT } from '@tocsin/evaluator/cluster/query-probe.task';
 import { getPort } from './get-port';
 
 export interface SeenQuery {
@@ -19,8 +20,8 @@ export interface FakeSeries {
 const JOINED = /label_replace\(\((.*?)\), "(__\w+__)", "(\d+)", "", "\.\*"\)/gs;
 
 /**
- * A Prometheus query API whose responses the test sets. It records all queries, and each expression of a joined query
- * counts as one.
+ * A Prometheus query API whose responses the test sets. It records all queries except probes, and each expression of a
+ * joined query counts as one.
  */
 export class FakeQueryApi {
   readonly seen: SeenQuery[] = [];
@@ -56,6 +57,7 @@ export class FakeQueryApi {
 
   private reply(parameters: URLSearchParams): unknown {
     const query = parameters.get('query') ?? '';
+    if (query.endsWith(PROBE_COMMENT)) return { status: 'success', data: { resultType: 'vector', result: [] } };
     const evaluationTimeMs = instant(parameters.get('time'));
     const joined = [...query.matchAll(JOINED)].map(([, expr = '', mark = '', number = '']) => ({
       expr,

@@ -1,6 +1,5 @@
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { FakeDatasource, vector } from '@tocsin/evaluator/datasource/fake-datasource';
-import { getLatestEvaluationTime, getSchedule } from '@tocsin/evaluator/evaluation/scheduling/group-schedule';
 import type { SeriesSample, SeriesWriter } from '@tocsin/evaluator/recording/series-writer';
 import { aRuleGroup } from '@tocsin/evaluator/testing/a-rule-group';
 import type { HttpResult } from '@tocsin/http/client/http-result';
@@ -241,8 +240,7 @@ class Trace implements Surroundings {
         ...Array.from(times, ([alertname, writtenAtMs]) => ({ labels: { alertname }, value: writtenAtMs / SECOND })),
       );
     }
-    const isProbe = this.groups.every((group) => getLatestEvaluationTime(getSchedule(group), atMs) !== atMs);
-    if (!isProbe) this.evaluatedAtMs.set(expr, this.clock.nowMs());
+    this.evaluatedAtMs.set(expr, this.clock.nowMs());
     const found = this.problems.filter(
       ({ rule, fromMs, untilMs }) => rule.alert === expr && fromMs <= atMs && atMs < untilMs,
     );

@@ -4,6 +4,7 @@ import { sleep } from '@tocsin/common/time/clock';
 import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
 import type { Instance } from '@tocsin/state/instance/instance-registry';
 import { describe, expect, it } from 'vitest';
+import { PROBE_COMMENT } from '../../cluster/query-probe.task';
 import type { Datasource } from '../../datasource/datasource';
 import { vector } from '../../datasource/fake-datasource';
 import type { RuleGroup } from '../../rules/rule-group';
@@ -42,7 +43,7 @@ class Cluster {
     const datasource: Datasource = {
       timeoutMs: TIMEOUT_MS,
       query: async (expr, _, signal) => {
-        const behavior = network.respond(expr);
+        const behavior = network.respond(expr.replace(PROBE_COMMENT, ''));
         if (behavior === 'hangs') await sleep(clock, TIMEOUT_MS, signal);
         if (behavior === 'is slow') await sleep(clock, TIMEOUT_MS / 2, signal);
         if (behavior === 'fails' || behavior === 'hangs') return { kind: 'failed', reason: `query ${behavior}` };
