@@ -56,7 +56,7 @@ function aFlood(getName: (number: number) => string, first = 0): Labels[] {
 
 describe('a flood', () => {
   it.each([
-    ['one name', () => 'Flood', 'alerts named "Flood"', 'alertname="Flood"'],
+    ['one name', () => 'Flood', 'alerts named "Flood" for "shop"', 'alertname="Flood"'],
     ['many names', (at: number) => `Flood${at}`, 'alerts for the receiver "shop"', 'receiver="shop"'],
   ])('of %s is named wherever someone may look', async (_, getName, flood, metricLabel) => {
     const { notifier, errors, post, listSummaries, readMetrics, readProblems } = await start();
@@ -75,6 +75,17 @@ describe('a flood', () => {
     const labels = { alertname: getName(5_000), team: 'shop', pod: 'other' };
     const explanation = (await notifier.request('POST', '/api/tocsin/v1/explain', { labels })) as Explanation;
     expect(explanation.firing.sentence).toMatch(reason);
+  });
+
+  it("is not blamed for another team's alert with its name, which is stored even if it arrives resolved", async () => {
+    const { notifier, post, readMetrics } = await start();
+    await post(aFlood(() => 'Flood'));
+    const labels = { alertname: 'Flood', team: 'db' };
+    const explanation = (await notifier.request('POST', '/api/tocsin/v1/explain', { labels })) as Explanation;
+    expect(explanation.firing.sentence).not.toMatch('used up');
+    const usedBefore = await readMetrics('tocsin_alert_memory_used_bytes');
+    await post([labels], NOON_MS);
+    expect(await readMetrics('tocsin_alert_memory_used_bytes')).not.toEqual(usedBefore);
   });
 
   it('from an evaluator does not fail its message, whose other alerts are stored', async () => {
@@ -118,7 +129,7 @@ describe('a flood', () => {
     await notifier.request('POST', '/api/v2/alerts', alerts);
     expect(await listSummaries('Flood')).toContain(undefined);
     expect(await listSummaries('TocsinMemoryFull')).toEqual([
-      'The notifier on localhost has no room for more alerts named "Flood"',
+      'The notifier on localhost has no room for more alerts named "Flood" for "shop"',
     ]);
   });
 

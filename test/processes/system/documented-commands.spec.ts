@@ -20,8 +20,8 @@ const NOT_RUN: Readonly<Record<string, RegExp>> = {
   'runs for ever; metrics-examples.spec.ts starts one': /^vmagent /,
 };
 
-/** Few machines have these programs. Without one, the commands that name it are left out. */
-const notInstalled = ['ansible-playbook', 'terraform'].filter((name) => spawnSync('which', [name]).status !== 0);
+/** Not all machines have these programs. Without one, the commands that name it are left out. */
+const notInstalled = ['ansible-playbook', 'jq', 'terraform'].filter((name) => spawnSync('which', [name]).status !== 0);
 
 /** `packages.spec.ts` runs its commands. */
 const NEEDS_PACKAGES = 'docs/install.md';

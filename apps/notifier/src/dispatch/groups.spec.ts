@@ -144,7 +144,9 @@ describe('GroupIndex', () => {
       index.apply([{ fingerprint: alert.fingerprint, before: alert, after: null }]);
       index.listGroupsForAlert(alert);
     }
-    expect([index.usage.totalBytes, index.usage.bytesByName.size]).toEqual([0, 0]);
+    expect([index.usage.totalBytes, index.usage.bytesByName.size, index.usage.receiverCountsByName.size]).toEqual([
+      0, 0, 0,
+    ]);
     const sizes = Object.values(index as unknown as Record<string, unknown>).flatMap((value) =>
       value instanceof Map ? [value.size] : [],
     );

@@ -83,10 +83,20 @@ describe('the memory budget', () => {
     const rejection = await ingest([...oneName(), anAlert({ alertname: 'Other', team: 'shop' })]);
     expect(rejection).toEqual({
       count: 3_001 - store.stored.size,
-      reason: `alerts named "Flood" have used up their share of the notifier's memory`,
+      reason: `alerts named "Flood" for "shop" have used up their share of the notifier's memory`,
     });
     expect(getUsedShare()).toBeCloseTo(2 / 3, 1);
     expect([...store.stored.values()].at(-1)?.labels['alertname']).toBe('Other');
+  });
+
+  it.each([false, true])("accepts another team's alerts with a flood's name (archive: %s)", async (hasArchive) => {
+    const { ingest, getUsedShare } = setUp({ hasArchive });
+    await ingest(oneName());
+    expect(getUsedShare()).toBeCloseTo(2 / 3, 2);
+    expect(await ingest(aFlood(() => 'Flood', 'db', 50))).toBeNull();
+    expect(await ingest([anAlert({ alertname: 'Flood', team: 'shop' })])).toMatchObject({ count: 1 });
+    expect((await ingest(aFlood(() => 'Flood', 'db')))?.reason).toMatch(/named "Flood" for .*"db"/);
+    expect(await ingest([anAlert({ alertname: 'Other', team: 'shop' })])).toBeNull();
   });
 
   it('stops a flood of many names at eight ninths, and accepts other receivers and alerts about Tocsin', async () => {

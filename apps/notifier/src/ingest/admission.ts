@@ -10,7 +10,7 @@ interface AdmissionState {
   readonly alerts: AlertView;
   readonly groups: GroupIndex;
   readonly budgetBytes: number;
-  /** Returns whether an alert name, or one of these receivers, has flooded recently. */
+  /** Returns whether an alert name on these receivers, or one of the receivers, has flooded recently. */
   readonly hasFlooded: (alertname: string, receivers: readonly string[]) => boolean;
 }
 

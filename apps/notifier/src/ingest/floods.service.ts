@@ -36,10 +36,10 @@ const MAX_NAME_LENGTH = 200;
 export const MAX_NAMED_FLOODS = 3;
 
 /** A flood, with the time and the sender of the last alert that didn't fit. */
-interface RecordedFlood extends Flood {
+type RecordedFlood = Flood & {
   readonly atMs: number;
   readonly sender: string;
-}
+};
 
 /**
  * Remembers which alert names and receivers have exceeded their share of the memory budget. During a flood, it raises
@@ -47,7 +47,7 @@ interface RecordedFlood extends Flood {
  */
 @Injectable()
 export class FloodsService {
-  /** The floods by `toKey`, ordered by the time of their last rejection. */
+  /** The floods by `describeFlood`, ordered by the time of their last rejection. */
   private readonly floodsByKey = new Map<string, RecordedFlood>();
   /** Null unless `TocsinMemoryFull` is firing. */
   private episode: { readonly startsAtMs: number; readonly rounds: PeriodicTask } | null = null;
@@ -74,7 +74,7 @@ export class FloodsService {
   record(flood: Flood, sender: string): void {
     const { clock, log } = this;
     const atMs = clock.nowMs();
-    const key = toKey(flood);
+    const key = describeFlood(flood);
     const known = this.floodsByKey.get(key);
     setNewest(this.floodsByKey, MAX_REMEMBERED_FLOODS, key, { ...flood, atMs, sender });
     const isNew = known === undefined || hasPassed(KEEP_FIRING_MS, known.atMs, atMs);
@@ -82,6 +82,7 @@ export class FloodsService {
     if (isNew && this.listCurrent().length <= MAX_NAMED_FLOODS) {
       log.error('A flood has used up its share of the memory; there is no room for its new alerts or annotations', {
         [flood.kind]: flood.name,
+        ...(flood.kind === 'alertname' && { receiver: flood.receivers.join() }),
         hint: 'stop the flood of alerts, or raise the memory limit',
       });
     }
@@ -100,19 +101,19 @@ export class FloodsService {
   listCurrent(): RecordedFlood[] {
     const nowMs = this.clock.nowMs();
     const current = [...this.floodsByKey.values()].filter(({ atMs }) => !hasPassed(KEEP_FIRING_MS, atMs, nowMs));
-    return current.sort((a, b) => (toKey(a) < toKey(b) ? -1 : 1));
+    return current.sort((a, b) => (describeFlood(a) < describeFlood(b) ? -1 : 1));
   }
 
   /**
-   * Returns the flood of an alert name, or of one of these receivers, if it is so recent that senders may still be
-   * repeating its resolved alerts.
+   * Returns the flood of an alert name on these receivers, or of one of them, if it is so recent that senders may still
+   * be repeating its resolved alerts.
    */
   findRecent(alertname: string, receivers: readonly string[]): RecordedFlood | undefined {
     if (this.floodsByKey.size === 0) return undefined;
     const nowMs = this.clock.nowMs();
     const candidates = receivers.map((name): Flood => ({ kind: 'receiver', name }));
-    return [{ kind: 'alertname', name: alertname } as const, ...candidates]
-      .map((flood) => this.floodsByKey.get(toKey(shortenFlood(flood))))
+    return [{ kind: 'alertname', name: alertname, receivers } as const, ...candidates]
+      .map((flood) => this.floodsByKey.get(describeFlood(shortenFlood(flood))))
       .find((flood) => flood !== undefined && !hasPassed(RESOLVED_KEPT_MS, flood.atMs, nowMs));
   }
 
@@ -175,12 +176,8 @@ export class FloodsService {
 }
 
 /** Returns the flood with a name that is safe to keep in memory and to print, because senders choose alert names. */
-export function shortenFlood({ kind, name }: Flood): Flood {
-  return { kind, name: sanitizeText(name, MAX_NAME_LENGTH) };
-}
-
-function toKey({ kind, name }: Flood): string {
-  return `${kind} ${name}`;
+export function shortenFlood(flood: Flood): Flood {
+  return { ...flood, name: sanitizeText(flood.name, MAX_NAME_LENGTH) };
 }
 
 function toAlertLabels(hostname: string): Labels {

@@ -1,5 +1,5 @@
 // Estimates the memory that alerts and groups need, including their notifications (ADR 36).
-import { addCount } from '@tocsin/common/collections';
+import { addCount, getOrAdd } from '@tocsin/common/collections';
 import { estimateTextBytes } from '@tocsin/common/text';
 import type { Alert } from '@tocsin/labels/alert';
 import type { Labels } from '@tocsin/labels/label-set';
@@ -63,12 +63,25 @@ export class MemoryUsage {
   /** Has no entry for a name without alerts. Alerts without a name count as ''. */
   readonly bytesByName = new Map<string, number>();
   readonly bytesByReceiver = new Map<string, number>();
+  /** Each receiver's part of `bytesByName`. */
+  readonly bytesByReceiverAndName = new Map<string, Map<string, number>>();
+  /** How many receivers have alerts with each name. */
+  readonly receiverCountsByName = new Map<string, number>();
 
   /** Adds bytes to an alert name and a receiver. Negative bytes are subtracted. */
   add(alertname: string, receiver: string, bytes: number): void {
     this.totalBytes += bytes;
     if (isAboutTocsin(alertname)) this.tocsinBytes += bytes;
     addCount(this.bytesByReceiver, receiver, bytes);
-    if (addCount(this.bytesByName, alertname, bytes) === 0) this.bytesByName.delete(alertname);
+    addOrDelete(this.bytesByName, alertname, bytes);
+    const ownBytesByName = getOrAdd(this.bytesByReceiverAndName, receiver, () => new Map<string, number>());
+    const namesBefore = ownBytesByName.size;
+    addOrDelete(ownBytesByName, alertname, bytes);
+    addOrDelete(this.receiverCountsByName, alertname, ownBytesByName.size - namesBefore);
   }
+}
+
+/** Adds to a count, and deletes its entry if the result is 0. */
+function addOrDelete(counts: Map<string, number>, key: string, added: number): void {
+  if (added !== 0 && addCount(counts, key, added) === 0) counts.delete(key);
 }
