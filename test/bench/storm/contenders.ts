@@ -1,5 +1,6 @@
 /** The programs that the storms run against, each with the settings that go with its memory limit. */
 import { Alertmanager } from '../../support/alertmanager';
+import { getHeapMib } from '../../support/heap-share';
 import { startOwnRedis, type TestRedis } from '../../support/redis';
 import { type Started } from '../../support/started';
 import { startEvaluator, startNotifier, startStandalone, type TocsinOptions } from '../../support/tocsin';
@@ -33,7 +34,8 @@ export const CONTENDERS: readonly Contender[] = [
     isTocsin: true,
     async start({ options, config, evaluation, supervise }) {
       const start = evaluation === null ? startNotifier : startStandalone;
-      const { url } = await supervise(start({ config, ...evaluation, env: limitHeap(options) }));
+      const env = limitHeap(evaluation === null ? 'notifier' : 'standalone', options);
+      const { url } = await supervise(start({ config, ...evaluation, env }));
       return { urls: [url] };
     },
   },
@@ -43,10 +45,11 @@ export const CONTENDERS: readonly Contender[] = [
     isTocsin: true,
     async start({ options, config, evaluation, started, supervise }) {
       const redis = await started.add(startOwnRedis(['--appendonly', options.aof ? 'yes' : 'no']));
-      const shared = { redis, env: limitHeap(options) };
+      const shared = { redis, env: limitHeap('notifier', options) };
       const first = await supervise(startNotifier({ config, ...shared }));
       const second = await supervise(startNotifier({ config, ...shared }));
-      if (evaluation !== null) await supervise(startEvaluator({ ...evaluation, ...shared }));
+      if (evaluation !== null)
+        await supervise(startEvaluator({ ...evaluation, redis, env: limitHeap('evaluator', options) }));
       return { urls: [first.url, second.url], redis };
     },
   },
@@ -62,7 +65,7 @@ export const CONTENDERS: readonly Contender[] = [
   },
 ];
 
-/** In a container, Node.js limits its heap to half of the memory limit. */
-function limitHeap({ memoryMib }: BenchOptions): Record<string, string> {
-  return { NODE_OPTIONS: `--max-old-space-size=${Math.floor(memoryMib / 2)}` };
+/** Returns the environment that gives a server the heap that it would have in a container. */
+function limitHeap(command: Parameters<typeof getHeapMib>[0], { memoryMib }: BenchOptions): Record<string, string> {
+  return { NODE_OPTIONS: `--max-old-space-size=${getHeapMib(command, memoryMib)}` };
 }

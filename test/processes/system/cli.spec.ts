@@ -12,6 +12,7 @@ import {
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';
 import { webhookConfig } from '../../support/configs';
+import { getHeapMib } from '../../support/heap-share';
 import { RunningProcess } from '../../support/process';
 import { Started } from '../../support/started';
 import { TempDirectory } from '../../support/temp-directory';
@@ -95,6 +96,49 @@ describe('bin/tocsin', () => {
         out: '',
         err: 'tocsin: error: Tocsin needs Node.js 24 or newer: please install it\n',
       });
+    });
+  });
+
+  describe('under a memory limit', () => {
+    /** Returns the heap size that the launcher passes on a machine with 16 GiB. Null if it passes none. */
+    async function launch(args: string, limitMib: number, nodeOptions = ''): Promise<number | null> {
+      const directory = await started.add(new TempDirectory());
+      directory.write(
+        'limit.cjs',
+        `process.constrainedMemory = () => ${limitMib} * 2 ** 20; require('os').totalmem = () => 2 ** 34;`,
+      );
+      const node = `#!/bin/sh
+        case $1 in -p | --version) exec '${process.execPath}' --require ./limit.cjs "$@" ;; *) echo "$@" ;; esac`;
+      chmodSync(directory.write('node', node), 0o755);
+      directory.write('flags', '--config.file=standalone\n');
+      directory.write('command', 'standalone\n');
+      const env = { PATH: `${directory.path}:${process.env['PATH']}`, NODE_OPTIONS: nodeOptions };
+      const { out, err } = await run(PROGRAM, args.split(' '), directory.path, env);
+      expect([out, err]).toEqual([expect.stringContaining(`tocsin.cjs ${args}`), '']);
+      const size = /--max-old-space-size=(\d+)/.exec(out)?.[1];
+      return size === undefined ? null : Number(size);
+    }
+
+    it.each([
+      ['notifier', 1_024, 768],
+      ['--config.file=a.yml', 640, 384],
+      ['--log.level=debug notifier', 4_096, 3_072],
+      ['@flags', 1_024, 768],
+    ])('gives `%s` with %i MiB a heap of %i MiB, as the storms do', async (args, limitMib, heapMib) => {
+      expect([await launch(args, limitMib), getHeapMib('notifier', limitMib)]).toEqual([heapMib, heapMib]);
+    });
+
+    it.each([
+      ['notifier', 0, ''],
+      ['notifier', 2 ** 44, ''],
+      ['notifier', 512, ''],
+      ['notifier', 1_024, '--max_old_space_size=100'],
+      ['notifier', 1_024, '--max-old-space-size-percentage=60'],
+      ['standalone', 1_024, ''],
+      ['--log.level=debug evaluator', 1_024, ''],
+      ['@command', 1_024, ''],
+    ])('leaves the heap of `%s` with %i MiB and the options "%s" to Node.js', async (args, limitMib, nodeOptions) => {
+      expect(await launch(args, limitMib, nodeOptions)).toBeNull();
     });
   });
 

@@ -32,4 +32,8 @@ export function tuneV8(pattern: AllocationPattern): void {
   (process as EventEmitter).emit('tocsin:started');
   setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH_PERCENT[pattern]}`);
   for (const flag of FLAGS) setFlagsFromString(flag);
+  // The heap size that `bin/tocsin` gives a notifier would override the lower limit of each new worker thread. The main
+  // thread's heap keeps its size.
+  const hasLauncherHeap = process.execArgv.some((flag) => flag.startsWith('--max-old-space-size='));
+  if (hasLauncherHeap) setFlagsFromString('--max-old-space-size=0');
 }
