@@ -74,7 +74,13 @@ async function measure(run: StormRun, started: Started): Promise<StormResult> {
   // Alertmanager's web UI doesn't refresh by itself.
   if (options.hard && contender.isTocsin) await started.add(openWebUi(urls.at(-1)!));
 
-  await tell({ kind: 'prepare', urls: storm.series === undefined ? urls : [], series: storm.series ?? 0 });
+  const { bystanderNames = ['DatabaseDown'] } = storm;
+  await tell({
+    kind: 'prepare',
+    urls: storm.series === undefined ? urls : [],
+    series: storm.series ?? 0,
+    bystanderNames,
+  });
   await waitFor('a bystander to be delivered before the storm', isAllDelivered);
 
   // A single loop asks for the observations, because the replies to concurrent commands would be mixed up.

@@ -33,7 +33,8 @@ export async function runStorms(options: BenchOptions, progress: (text: string) 
   const failures: string[] = [];
   for (const storm of storms) {
     const drive = storm.prepare();
-    const participants = contenders.filter(({ isTocsin }) => isTocsin || storm.series === undefined);
+    const needsTocsin = storm.series !== undefined || storm.route.receiver === 'rate-limited';
+    const participants = contenders.filter(({ isTocsin }) => isTocsin || !needsTocsin);
     for (const contender of participants) {
       const name = `${storm.name}: ${contender.name}`;
       progress(name);

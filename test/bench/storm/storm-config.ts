@@ -4,6 +4,7 @@ import { ruleFile } from '../rules';
 export const BYSTANDER_WAIT_MS = 1_000;
 export const BYSTANDER_QUERY = 'database_down';
 export const SLOW_RESPONSE_MS = 2_000;
+export const RATE_PER_SECOND = 15;
 export const FLOOD_RULE_INTERVAL_MS = 10_000;
 /** Returns the flood's series with only the label `pod`. */
 export const LEAN_QUERY = 'pod_down';
@@ -18,7 +19,7 @@ export interface Ports {
 
 /** Where a flood goes. */
 export interface FloodRoute {
-  readonly receiver: 'webhook' | 'four-integrations' | 'hanging' | 'slow';
+  readonly receiver: 'webhook' | 'four-integrations' | 'hanging' | 'slow' | 'rate-limited';
   /** Whether the bystanders go to the flood's receiver instead of their own. */
   readonly isShared?: boolean;
   readonly groupBy: string;
@@ -37,6 +38,9 @@ const INHIBIT_RULE = {
 export function buildConfig(flood: FloodRoute, ports: Ports, hasInhibitRule: boolean): string {
   const url = `http://127.0.0.1:${ports.flood}`;
   const email = { to: 'shop@example.org', from: 'alerts@example.org', smarthost: `127.0.0.1:${ports.smtp}` };
+  // Alertmanager would reject `delivery`.
+  const limits =
+    flood.receiver === 'rate-limited' ? { delivery: { rate_limit: { per_second: RATE_PER_SECOND, burst: 2 } } } : {};
   return JSON.stringify({
     route: {
       receiver: flood.receiver,
@@ -60,6 +64,7 @@ export function buildConfig(flood: FloodRoute, ports: Ports, hasInhibitRule: boo
       { name: 'webhook', webhook_configs: [{ url }] },
       { name: 'hanging', webhook_configs: [{ url: `${url}/hang` }] },
       { name: 'slow', webhook_configs: [{ url: `${url}/slow` }] },
+      { name: 'rate-limited', webhook_configs: [{ url, ...limits }] },
       {
         name: 'four-integrations',
         webhook_configs: [{ url }],

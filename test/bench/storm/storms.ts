@@ -1,10 +1,11 @@
 /** The storms: what each one sends, where its alerts go, and when it ends. */
+import { realisticAlert } from '../../support/alerts';
 import { sleep } from '../../support/wait-for';
 import { formatCount, scaleCount } from '../figures';
-import { type Batches, buildBatches, setTime } from '../load';
+import { type Batches, batchesOf, buildBatches, setTime } from '../load';
 import { ALERT_LIFETIME_MS, BATCH } from '../notifier-loads';
 import { type Flood } from './flood';
-import { FLOOD_RULE_INTERVAL_MS, type FloodRoute } from './storm-config';
+import { FLOOD_RULE_INTERVAL_MS, type FloodRoute, RATE_PER_SECOND } from './storm-config';
 
 export interface Storm {
   /** The name for `--only`. */
@@ -15,6 +16,8 @@ export interface Storm {
   readonly series?: number;
   /** Whether the rule's alerts have only one label and no annotations, so that they fit into an evaluator. */
   readonly isLean?: boolean;
+  /** The alert names that the bystanders take in turn. By default, they have one name of their own. */
+  readonly bystanderNames?: readonly string[];
   /** Builds the request bodies, which every program then gets. Returns the function that runs the storm. */
   prepare(): (flood: Flood) => Promise<void>;
 }
@@ -27,6 +30,8 @@ const CHURN_EVERY_MS = 1_000;
 /** Ends the churn for a program that has no budget. */
 const MAX_CHURN_ROUNDS = 75;
 const CHURN_GROUP_INTERVAL_MS = 5_000;
+
+const SHARED_NAMES = Array.from({ length: 25 }, (_, n) => `Shared${n}`);
 
 /** Lists the storms, with their sizes multiplied by `scale`. */
 export function listStorms(scale: number): Storm[] {
@@ -76,6 +81,13 @@ export function listStorms(scale: number): Storm[] {
       prepare: () => prepareBurst(size(3_000), { notifications: size(3_000) }),
     },
     {
+      name: 'shared-names',
+      title: `${text(200)} warnings that share ${SHARED_NAMES.length} names and a receiver with the bystanders, at ${RATE_PER_SECOND} requests a second`,
+      route: { ...GROUP_PER_ALERT, receiver: 'rate-limited', isShared: true },
+      bystanderNames: SHARED_NAMES,
+      prepare: () => prepareWarnings(size(200)),
+    },
+    {
       name: 'rule',
       title: `One rule that returns ${text(100_000)} series`,
       route: ONE_GROUP,
@@ -99,6 +111,20 @@ function prepareBurst(count: number, { names = 1, notifications = 1, quietMs = 2
   return async (flood: Flood) => {
     await flood.send(batches, setFiring);
     await flood.waitForNotifications(notifications, quietMs);
+  };
+}
+
+/** Prepares a storm of warnings that only their severity distinguishes from the bystanders. */
+function prepareWarnings(count: number) {
+  const warnings = Array.from({ length: count }, (_, n) => {
+    const alert = realisticAlert(n, { startsAtMs: 0, endsAtMs: 0 });
+    const alertname = SHARED_NAMES[n % SHARED_NAMES.length]!;
+    return { ...alert, labels: { ...alert.labels, alertname, severity: 'warning' } };
+  });
+  const batches = batchesOf(warnings, BATCH);
+  return async (flood: Flood) => {
+    await flood.send(batches, setFiring);
+    await flood.waitForNotifications(count);
   };
 }
 

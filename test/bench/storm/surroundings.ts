@@ -15,7 +15,7 @@ import { BYSTANDER_QUERY, BYSTANDER_WAIT_MS, LEAN_QUERY, type Ports, SLOW_RESPON
 
 export type Command =
   /** Sends a first bystander. Without `urls`, the bystanders are series that a rule finds. */
-  | { kind: 'prepare'; urls: readonly string[]; series: number }
+  | { kind: 'prepare'; urls: readonly string[]; series: number; bystanderNames: readonly string[] }
   /** `start` and `stop` the stream of bystanders. After `start`, the flood's rule finds its series. */
   | { kind: 'start' | 'stop' | 'read' };
 
@@ -37,13 +37,14 @@ const BACKLOG = 32_768;
 const bystanders: { createdAtMs: number; delayMs: number | null }[] = [];
 let notifications = 0;
 let notifierUrls: readonly string[] = [];
+let bystanderNames: readonly string[] = [];
 let leanResponse = '';
 let floodResponses: Buffer[] = [];
 let hasStarted = false;
 let timer: NodeJS.Timeout | undefined;
 
 const toLabels = (id: number) => ({
-  alertname: 'DatabaseDown',
+  alertname: bystanderNames[id % bystanderNames.length]!,
   instance: `bystander-${id}`,
   severity: 'critical',
   team: 'db',
@@ -121,6 +122,7 @@ async function listenForEmail(): Promise<number> {
 process.on('message', (command: Command) => {
   if (command.kind === 'prepare') {
     notifierUrls = command.urls;
+    bystanderNames = command.bystanderNames;
     floodResponses = [1, 2].map(() => answerQuery(`series_${command.series}`).answer);
     leanResponse = toVectorResponse(Array.from({ length: command.series }, (_, at) => ({ pod: `pod-${at}` })));
     void sendBystander();
