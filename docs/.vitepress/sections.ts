@@ -77,6 +77,7 @@ export const SECTIONS: readonly Section[] = [
       'reference/cli': 'Commands and flags',
       'reference/alertmanager-yml': 'alertmanager.yml',
       'reference/receivers/common': 'Receivers',
+      'reference/severity': 'Severity',
       'reference/templates': 'Templates',
       'reference/oncall-yml': 'oncall.yml',
       'reference/silences': 'Planned silences',

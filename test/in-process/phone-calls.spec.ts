@@ -164,7 +164,7 @@ describe('a phone for which several groups are waiting', () => {
   it('rings once for all, names the most severe alert, and acknowledges each group with key 1', async () => {
     const run = await startAfterCall();
     await run.notifier.fire(listNames(6), { severity: 'warning' });
-    await run.notifier.fire(['DiskFull'], { severity: 'critical' });
+    await run.notifier.fire(['DiskFull'], { severity: 'page' });
     await run.notifier.fire(['Late'], { severity: 'info' });
     await run.passMinutes(2.5);
     expect(getSpeech(run)).toMatch(/^Alert from Tocsin\. DiskFull\. .* also for 7 other alerts\. Press 1/);

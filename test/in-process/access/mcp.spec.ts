@@ -55,7 +55,10 @@ describe('the MCP endpoint', () => {
     });
     const annotations = { summary: '"}],[{ é'.repeat(40) };
     const flood = Array.from({ length: 2_000 }, (_, n) => ({ labels: { alertname: 'Flood', n: `${n}` }, annotations }));
-    const others = [{ labels: { alertname: 'DiskFull', team: 'db' } }, { labels: { alertname: 'Slow', team: 'DB' } }];
+    const others = [
+      { labels: { alertname: 'DiskFull', team: 'db', severity: 'page' } },
+      { labels: { alertname: 'Slow', team: 'DB' } },
+    ];
     await tocsin.call('POST', '/api/v2/alerts', bearer('admin'), [...flood, ...others]);
     await tocsin.call('POST', '/api/v2/silences', bearer('admin'), aSilence({ n: '7' }));
     client = await connect();
@@ -80,10 +83,11 @@ describe('the MCP endpoint', () => {
     expect(await other.callTool({ name: 'get_health', arguments: {} })).not.toHaveProperty('isError', true);
   });
 
-  it('counts all alerts, lists some, and says what it left out', async () => {
+  it('counts all alerts, lists the most severe, and says what it left out', async () => {
     const all = await use('list_alerts');
     expect(all).toMatchObject({ total: 2_002, byName: { Flood: 2_000, DiskFull: 1, Slow: 1 } });
     expect(all.alerts).toHaveLength(20);
+    expect(all.alerts[0].labels.alertname).toBe('DiskFull');
     expect(all.leftOut).toEqual([expect.stringContaining('alerts after the first 20 of 2002')]);
     const most = await use('list_alerts', { limit: 100 });
     expect(most.leftOut).toContain(`alerts after the first ${most.alerts.length}`);

@@ -30,6 +30,13 @@ describe('tocsin alert query', () => {
     expect(JSON.parse(out)).toEqual([...all].reverse());
   });
 
+  it('lists a more severe alert before an older one', async () => {
+    const outage = { ...alert('Outage', '2026-01-02T00:00:00Z'), labels: { alertname: 'Outage', severity: 'page' } };
+    const all = [alert('Early', '2026-01-01T00:00:00Z'), outage];
+    notifier.responses = { 'GET /api/v2/alerts?active=true&silenced=false&inhibited=false': all };
+    expect((await notifier.tocsin('alert', 'query')).out).toMatch(/^Outage.*\nEarly/m);
+  });
+
   it.each([
     [['-s', '-i'], 'active=false&silenced=true&inhibited=true'],
     [['-a', '-s', '-r', 'team.*'], 'active=true&silenced=true&inhibited=false&receiver=team.*'],

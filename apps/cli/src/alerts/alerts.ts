@@ -3,6 +3,7 @@ import { ascending } from '@tocsin/common/order';
 import { NO_DATA } from '@tocsin/labels/alert';
 import { formatLabelSet, readAlertName } from '@tocsin/labels/label-set';
 import { formatMatcher } from '@tocsin/labels/matchers/matcher';
+import { getSeverityRank } from '@tocsin/labels/severity';
 import { callNotifier, callServer } from '../client/call-api';
 import { parseLabelArguments, parseMatcherArguments, parsePairs } from '../command-line/arguments';
 import type { RunCommand } from '../command-line/command';
@@ -59,9 +60,10 @@ export const queryAlerts: RunCommand = async (flags, args, console) => {
   return 0;
 };
 
-/** Formats alerts with amtool's columns. */
+/** Formats alerts with amtool's columns, the most severe first. */
 function alertTable(alerts: readonly ListedAlert[]): string {
-  const rows = alerts.map(({ labels, annotations, startsAt, status }) => [
+  const sorted = alerts.toSorted(ascending(getSeverityRank));
+  const rows = sorted.map(({ labels, annotations, startsAt, status }) => [
     readAlertName(labels),
     formatUtcTime(startsAt),
     annotations['summary'] ?? '',

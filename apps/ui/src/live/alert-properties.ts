@@ -3,6 +3,7 @@ import type { Alert, Group } from '@tocsin/api/live-events';
 import { countIf } from '@tocsin/common/collections';
 import { NO_DATA } from '@tocsin/labels/alert';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
+import { getSeverity, getSeverityRank, type Severity } from '@tocsin/labels/severity';
 import type { AlertsAndGroups, Groups, Snapshot } from './snapshot';
 
 /** Returns whether every group of the alert is muted by a time interval. */
@@ -124,51 +125,34 @@ export function commonLabels(all: readonly Labels[]): Labels {
 }
 
 /** The severity levels that the web UI distinguishes by color. */
-export type Severity = 'critical' | 'warning' | 'info' | 'none';
+type SeverityColor = Exclude<Severity, 'error'>;
 
-const severities: ReadonlyMap<string, Severity> = new Map([
-  ['critical', 'critical'],
-  ['page', 'critical'],
-  ['error', 'critical'],
-  ['emergency', 'critical'],
-  ['fatal', 'critical'],
-  ['high', 'critical'],
-  ['warning', 'warning'],
-  ['warn', 'warning'],
-  ['medium', 'warning'],
-  ['info', 'info'],
-  ['information', 'info'],
-  ['notice', 'info'],
-  ['low', 'info'],
-]);
-
-/** Maps the `severity` label to a level, ignoring case. Returns `none` if the label is missing or unrecognized. */
-export function getSeverity(labels: Labels): Severity {
-  const value = getLabel(labels, 'severity');
-  return severities.get(value) ?? severities.get(value.toLowerCase()) ?? 'none';
+/** Returns the level whose color these labels get. All urgent alerts look and count as critical. */
+export function getSeverityColor(labels: Labels): SeverityColor {
+  const severity = getSeverity(labels);
+  return severity === 'error' ? 'critical' : severity;
 }
 
 /** The category that determines an alert's color and sort order: its severity if it is active, or why it is not. */
-export type AlertClass = Severity | 'acknowledged' | 'suppressed';
+export type AlertClass = SeverityColor | 'acknowledged' | 'suppressed';
 
 /** Returns the category that sets an alert's color and sort order. `inactivity` comes from `getInactiveReason`. */
 export function classifyAlert({ labels }: Alert, inactivity: ReturnType<typeof getInactiveReason>): AlertClass {
-  if (inactivity === null) return getSeverity(labels);
+  if (inactivity === null) return getSeverityColor(labels);
   return typeof inactivity === 'string' ? 'suppressed' : 'acknowledged';
 }
 
 /** Returns a sort rank for a label value. Severities rank from most urgent to `none`, and all other labels rank 0. */
 export function rankByUrgency(name: string, value: string): number {
-  if (name !== 'severity') return 0;
-  return value === 'none' ? byUrgency.length : byUrgency.indexOf(getSeverity({ severity: value }));
+  return name === 'severity' ? getSeverityRank({ labels: { severity: value } }) : 0;
 }
 
 /** The alert categories, most urgent first. */
 export const byUrgency = [
   'critical',
   'warning',
-  'none',
   'info',
+  'none',
   'acknowledged',
   'suppressed',
 ] as const satisfies readonly AlertClass[];

@@ -1,7 +1,7 @@
 import { indexBy } from '@tocsin/common/collections';
 import { ascending } from '@tocsin/common/order';
 import { isResolved } from '@tocsin/labels/alert';
-import { labelValue } from '@tocsin/labels/label-set';
+import { getSeverityRank } from '@tocsin/labels/severity';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
 import type { Notification } from '../../storage/notifications/integration';
 import type { NotifiedAlert } from '../../storage/notifications/notification-record';
@@ -57,20 +57,6 @@ export function findClosedAlerts(
     }
   }
   return { resolvedOrSuppressed, acknowledged };
-}
-
-/** The order of the `severity` label's values, most severe first. Any other value ranks like `warning`. */
-const RANKS: ReadonlyMap<string, number> = new Map([
-  ['critical', 0],
-  ['error', 1],
-  ['info', 3],
-  ['none', 4],
-]);
-const WARNING_RANK = 2;
-
-/** Returns how severe an alert is, from 0 for `critical` to 4. */
-export function getSeverityRank({ labels }: Pick<NotifiedAlert, 'labels'>): number {
-  return RANKS.get(labelValue(labels, 'severity')?.toLowerCase() ?? '') ?? WARNING_RANK;
 }
 
 /**

@@ -41,7 +41,7 @@ async function storePending(groupId: string): Promise<void> {
     },
   };
   const record = { ...NO_RECORD, sequence: nowMs, pending };
-  const arms = [{ partition: KEY, id: groupId, dueMs: getDeliveryDueMs(record, nowMs), mode: 'earlier' as const }];
+  const arms = [{ partition: KEY, id: groupId, dueMs: getDeliveryDueMs(record, [], nowMs), mode: 'earlier' as const }];
   await fixture.records.write([
     { groupId, fence: null, changes: [{ integration: KEY, expectedRevision: 0, record }], arms },
   ]);

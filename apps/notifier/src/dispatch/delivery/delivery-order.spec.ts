@@ -1,3 +1,4 @@
+import { SEVERITIES } from '@tocsin/labels/severity';
 import { once } from 'node:events';
 import { afterEach, describe, expect, it } from 'vitest';
 import { aRoute } from '../../app/testing/a-config';
@@ -31,35 +32,59 @@ describe('getFloodPlace', () => {
 
   it('never makes a notification wait while its integration has room', () => {
     const record = { ...NO_RECORD, pending: { loudness: 'call' } as PendingNotification };
-    expect(getDeliveryDueMs(record, 0, getPlace(['Flood'], 'ffffff'))).toBeLessThan(0);
+    expect(getDeliveryDueMs(record, [], 0, getPlace(['Flood'], 'ffffff'))).toBeLessThan(0);
   });
 });
 
 describe('getDeliveryDueMs', () => {
-  it('orders notifications by their kind and by whether their name floods', () => {
-    const withPending = (fields: Partial<PendingNotification>): NotificationRecord => ({
-      ...NO_RECORD,
-      pending: { reason: 'new alerts added', attempts: 0, ...fields } as PendingNotification,
-    });
-    const first = withPending({ reason: 'first notification' });
+  const withPending = (fields: Partial<PendingNotification>): NotificationRecord => ({
+    ...NO_RECORD,
+    pending: { reason: 'new alerts added', attempts: 0, ...fields } as PendingNotification,
+  });
+  const anAlert = (severity: string, endsAtMs = 0) => ({ labels: { severity }, endsAtMs });
+  const first = withPending({ reason: 'first notification' });
+
+  it('orders notifications by their kind, by whether their name floods, and then by severity', () => {
+    const pages = [first, withPending({ loudness: 'call' })];
+    const followUps = [
+      withPending({}),
+      withPending({ reason: 'first notification', attempts: 1 }),
+      { ...first, lastFailed: {} as NotificationRecord['lastFailed'] },
+    ];
+    const updates = [withPending({ loudness: 'quiet' })];
     const flood = { rangeMs: 86_400_000, delayMs: 86_400_000 };
+    const listLevels = (records: NotificationRecord[], place?: typeof flood) =>
+      SEVERITIES.map((severity) => records.map((record) => getDeliveryDueMs(record, [anAlert(severity)], 0, place)));
     const levels = [
-      [getDeliveryDueMs({ ...NO_RECORD, isCancelled: true }, 0)],
-      [getDeliveryDueMs(first, 0), getDeliveryDueMs(withPending({ loudness: 'call' }), 0)],
-      [
-        getDeliveryDueMs(withPending({}), 0),
-        getDeliveryDueMs(withPending({ reason: 'first notification', attempts: 1 }), 0),
-        getDeliveryDueMs({ ...first, lastFailed: {} as NotificationRecord['lastFailed'] }, 0),
-      ],
-      [getDeliveryDueMs(first, 0, flood), getDeliveryDueMs(withPending({ loudness: 'call' }), 0, flood)],
-      [getDeliveryDueMs(withPending({}), 0, flood), getDeliveryDueMs(withPending({}), 0, { ...flood, delayMs: 1 })],
-      [getDeliveryDueMs(withPending({ loudness: 'quiet' }), 0)],
-      [getDeliveryDueMs(withPending({ loudness: 'quiet' }), 0, flood)],
+      [getDeliveryDueMs({ ...NO_RECORD, isCancelled: true }, [], 0)],
+      ...listLevels(pages),
+      ...listLevels(followUps),
+      ...listLevels(pages, flood),
+      ...listLevels(followUps, flood),
+      ...listLevels(updates),
+      ...listLevels(updates, flood),
       [0],
     ];
     const distinct = levels.flatMap((level) => [...new Set(level)]);
     expect(new Set(distinct).size).toBe(levels.length);
     expect(distinct).toEqual(distinct.toSorted((a, b) => a - b));
+  });
+
+  it.each([
+    ['first notification', 41, first],
+    ['follow-up', 68, withPending({})],
+    ['update', 147, withPending({ loudness: 'quiet' })],
+  ])("lets no new page overtake a huge flood's %s of a warning after %i hours", (_, hours, record) => {
+    const alerts = [anAlert('warning')];
+    const lastPlace = getFloodPlace('ffffff', alerts, () => 1_000_000);
+    const newPageMs = getDeliveryDueMs(first, [anAlert('critical')], hours * 3_600_000);
+    expect(getDeliveryDueMs(record, alerts, 0, lastPlace)).toBeLessThan(newPageMs);
+  });
+
+  it('counts a resolved alert only if none is firing', () => {
+    const getDueMs = (...alerts: ReturnType<typeof anAlert>[]) => getDeliveryDueMs(withPending({}), alerts, 0);
+    expect(getDueMs(anAlert('critical', 1), anAlert('info'))).toBe(getDueMs(anAlert('info')));
+    expect(getDueMs(anAlert('critical', 1), anAlert('info', 1))).toBe(getDueMs(anAlert('critical')));
   });
 });
 
@@ -160,32 +185,38 @@ describe('an integration at its limit', () => {
     expect(next).toEqual([{ alertname: 'DatabaseDown' }]);
   });
 
-  it('keeps sending a flood while rare names alone exceed the limit', async () => {
-    begin({ rate: { perSecond: 1 / 60, burst: 1 } }, { groupIntervalMs: 3_600_000 });
-    await fixture.send(listPods(30));
-    for (let minute = 0; minute < 60; minute++) {
-      await fixture.fire(`Rare${minute}`);
-      await fixture.clock.advance(60_000);
-    }
-    expect(countFlood()).toBeGreaterThan(10);
-    expect(countFlood()).toBeLessThan(30);
+  it.each([25, 5, 1])(
+    'gives the next turn to a page that shares its name with 200 warnings of %i names',
+    async (names) => {
+      begin(ONE_IN_FIVE_SECONDS);
+      await fixture.send(
+        listPods(200).map(({ pod }, n) => ({ alertname: `Name${n % names}`, pod, severity: 'warning' })),
+      );
+      await fixture.clock.advance(62_000);
+      const sent = fixture.attempts.length;
+      await fixture.send([{ alertname: 'Name0', pod: 'urgent', severity: 'page' }]);
+      await fixture.clock.advance(6_000);
+      expect(fixture.attempts[sent]?.notification.groupLabels['pod']).toBe('urgent');
+    },
+  );
+
+  it('sends a rare name of the lowest severity before a critical flood', async () => {
+    begin(ONE_IN_FIVE_SECONDS);
+    await fixture.send(listPods(100).map((labels) => ({ ...labels, severity: 'critical' })));
+    await fixture.clock.advance(2_000);
+    await fixture.send([{ alertname: 'Rare', severity: 'none' }]);
+    await fixture.clock.advance(6_000);
+    expect(fixture.summaries()[20]).toBe('firing Rare');
   });
 
-  it.each([
-    ['resolved notifications', DELIVERED],
-    ['retries', { ...BUSY, reason: 'rateLimited', retryAfterMs: 30_000 } as const],
-  ])("sends a flood's %s while rare names alone exceed the limit", async (_, outcome) => {
-    begin({ rate: { perSecond: 1 / 60, burst: 12 } }, { groupIntervalMs: 600_000 });
-    fixture.answer = async () => (fixture.attempts.length <= 12 ? outcome : DELIVERED);
-    await fixture.send(listPods(12));
-    await fixture.clock.advance(2_000);
-    if (outcome === DELIVERED) await fixture.send(listPods(12), { endsAtMs: fixture.clock.nowMs() });
-    await fixture.fire('RareA', 'RareB');
-    for (let minute = 0; minute < 100; minute++) {
-      await fixture.fire(`Rare${minute}`);
-      await fixture.clock.advance(60_000);
+  it('sends a warning after two hours in which critical alerts alone exceed the limit', async () => {
+    begin({ rate: { perSecond: 1 / 600, burst: 1 } }, { groupIntervalMs: 3_600_000 });
+    await fixture.send([{ alertname: 'Warning' }, { alertname: 'Critical', severity: 'critical' }]);
+    for (let turn = 0; turn < 16; turn++) {
+      await fixture.send([{ alertname: `Critical${turn}`, severity: 'critical' }]);
+      await fixture.clock.advance(600_000);
     }
-    expect(countFlood()).toBe(24);
+    expect(fixture.summaries().indexOf('firing Warning')).toBeGreaterThanOrEqual(12);
   });
 
   it('counts the alerts of a name for each receiver, until they are deleted', async () => {

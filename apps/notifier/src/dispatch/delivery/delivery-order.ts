@@ -1,8 +1,12 @@
 // Decides in which order an integration at its limit sends the notifications that are waiting (ADR 54).
 import { addCount } from '@tocsin/common/collections';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
-import type { NotificationRecord } from '../../storage/notifications/notification-record';
-import { getSeverityRank } from './call-content';
+import { getTopSeverityRank, SEVERITIES } from '@tocsin/labels/severity';
+import {
+  isNotifiedAsFiring,
+  type NotificationRecord,
+  type NotifiedAlert,
+} from '../../storage/notifications/notification-record';
 
 /**
  * One priority level, expressed as an offset to a delivery's due time. The queue is ordered by due time, and no
@@ -15,19 +19,29 @@ const MAX_RARE_GROUPS = 10;
 
 /**
  * The average gap between the due times of two notifications of a flood. An integration that sends more often than this
- * has no backlog of the flood in front of a new, rare name. If rare names alone overload the integration, the flood
- * still advances at this pace.
+ * has no backlog of the flood in front of a new, rare name.
  */
 const FLOOD_SPACING_MS = 2 * 60_000;
 
 /** The longest range of due times over which a flood is spread. It keeps the flood within its priority level. */
 const MAX_FLOOD_DELAY_MS = PRIORITY_MS / 2;
 
-/** The offset that puts a rare name's later notifications, such as repeats, behind first notifications. */
-const FOLLOW_UP_DELAY_MS = 30 * 60_000;
+/** How far a notification stands behind those of the next higher severity, and so for how long they can overtake it. */
+const SEVERITY_STEP_MS = 3_600_000;
+const ALL_SEVERITIES_MS = SEVERITIES.length * SEVERITY_STEP_MS;
 
-/** How far the pages for a phone stand behind those of the next higher severity. */
-const SEVERITY_DELAY_MS = 10 * 60_000;
+/** The same step for the pages of a flood. It is longer, because each severity's pages are spread out within it. */
+const FLOOD_SEVERITY_STEP_MS = 12 * 3_600_000;
+
+/** The same step for the pages to a phone. */
+const CALL_SEVERITY_STEP_MS = 10 * 60_000;
+
+// Where each kind of notification begins, counted from the pages of rare names. All end within `PRIORITY_MS`.
+const FLOOD_PAGES_MS = ALL_SEVERITIES_MS;
+const RARE_FOLLOW_UPS_MS = FLOOD_PAGES_MS + 30 * 60_000;
+const FLOOD_FOLLOW_UPS_MS = FLOOD_PAGES_MS + SEVERITIES.length * FLOOD_SEVERITY_STEP_MS;
+const FLOOD_UPDATES_MS = PRIORITY_MS - 24 * 3_600_000;
+const RARE_UPDATES_MS = FLOOD_UPDATES_MS - 24 * 3_600_000;
 
 /**
  * How many times closer the critical pages of a flood stand in a phone's queue. Up to about 4,000 groups, the next call
@@ -85,23 +99,48 @@ function estimateGroupsOfRarestName(
  *
  * 1. Canceled notifications, because they need no request and block their group until they are cleared.
  * 2. Pages and first notifications of rare names.
- * 3. Later notifications of rare names.
- * 4. Updates of rare names to people on call, which never go before a page.
+ * 3. Follow-ups of rare names, such as repeats and retries. The first few pages of a critical flood go before them.
+ * 4. Pages and first notifications of floods.
+ * 5. Follow-ups of floods, so that none of them delays another group's first notification.
+ * 6. Updates to people on call, first those of rare names.
  *
- * The pages and first notifications of a flood are spread out between 2 and 4. Its later notifications follow the
- * whole range in the order of their arrival, so that no group's updates delay another group's first notification.
+ * Within each kind, the most severe of the notification's `alerts` decides. Resolved alerts count only if none is
+ * firing. Nothing waits forever, because the due times of new deliveries advance with the clock.
  */
-export function getDeliveryDueMs({ pending, lastFailed }: NotificationRecord, nowMs: number, flood = NO_FLOOD): number {
-  if (pending === null) return nowMs - 2 * PRIORITY_MS;
-  const frontMs = nowMs - PRIORITY_MS;
-  const isFirst = pending.reason === 'first notification' && pending.attempts === 0 && lastFailed === null;
-  if (isFirst || pending.loudness === 'call') return frontMs + flood.delayMs;
-  return frontMs + flood.rangeMs + (pending.loudness === 'quiet' ? MAX_FLOOD_DELAY_MS : FOLLOW_UP_DELAY_MS);
+export function getDeliveryDueMs(
+  record: NotificationRecord,
+  alerts: readonly Pick<NotifiedAlert, 'labels' | 'endsAtMs'>[],
+  nowMs: number,
+  flood = NO_FLOOD,
+): number {
+  if (record.pending === null) return nowMs - 2 * PRIORITY_MS;
+  const firing = alerts.filter(isNotifiedAsFiring);
+  const rank = getTopSeverityRank(firing.length > 0 ? firing : alerts);
+  return nowMs - PRIORITY_MS + getOffsetMs(record, rank, flood);
+}
+
+/** Returns how far a pending notification stands behind a critical page of a rare name. */
+function getOffsetMs(record: NotificationRecord, rank: number, flood: FloodPlace): number {
+  const isRare = flood.rangeMs === 0;
+  const severityMs = rank * SEVERITY_STEP_MS;
+  if (isPageOrFirst(record)) {
+    if (isRare) return severityMs;
+    const scale = Math.min(1, FLOOD_SEVERITY_STEP_MS / flood.rangeMs);
+    return FLOOD_PAGES_MS + rank * FLOOD_SEVERITY_STEP_MS + Math.floor((flood.delayMs - 1) * scale);
+  }
+  if (record.pending?.loudness === 'quiet') return (isRare ? RARE_UPDATES_MS : FLOOD_UPDATES_MS) + severityMs;
+  return (isRare ? RARE_FOLLOW_UPS_MS : FLOOD_FOLLOW_UPS_MS) + severityMs;
+}
+
+/** Returns whether the pending notification is a page, or a group's first notification that has never failed. */
+function isPageOrFirst({ pending, lastFailed }: NotificationRecord): boolean {
+  if (pending?.loudness === 'call') return true;
+  return pending?.reason === 'first notification' && pending.attempts === 0 && lastFailed === null;
 }
 
 /**
  * Returns the due time with which a delivery to a phone is queued. If more groups wait than one call can cover, those
- * with the most severe `open` alerts go first, because the call should name the most severe one.
+ * with the most severe `open` alerts go first, even in a flood, because the call should name the most severe one.
  */
 export function getCallDueMs(
   record: NotificationRecord,
@@ -109,8 +148,10 @@ export function getCallDueMs(
   nowMs: number,
   flood: FloodPlace,
 ): number {
-  if (open.length === 0) return getDeliveryDueMs(record, nowMs, flood);
-  const rank = open.reduce((lowest, alert) => Math.min(lowest, getSeverityRank(alert)), Infinity);
+  if (record.pending === null) return nowMs - 2 * PRIORITY_MS;
+  const frontMs = nowMs - PRIORITY_MS;
+  const rank = getTopSeverityRank(open);
+  if (!isPageOrFirst(record)) return frontMs + getOffsetMs(record, rank, flood);
   const delayMs = rank === 0 ? Math.ceil(flood.delayMs / CRITICAL_FLOOD_DENSITY) : flood.delayMs;
-  return Math.min(nowMs, getDeliveryDueMs(record, nowMs, { ...flood, delayMs }) + rank * SEVERITY_DELAY_MS);
+  return frontMs + delayMs + rank * CALL_SEVERITY_STEP_MS;
 }

@@ -79,7 +79,7 @@ export class ScheduleRetryService {
     const keepsPlace = isStopped || (decision.kind === 'fail over' && nextAttemptMs === nowMs);
     const placeMs = integration.takesOnlyPages
       ? getCallDueMs(next, pending.alerts.filter(isNotifiedAsFiring), pending.decidedAtMs, flood)
-      : getDeliveryDueMs(next, pending.decidedAtMs, flood);
+      : getDeliveryDueMs(next, pending.alerts, pending.decidedAtMs, flood);
     const dueMs = keepsPlace ? claim.dueMs : this.getRetryDueMs(claim.partition, next, nextAttemptMs, placeMs);
     // The pages of a failed call are retried together, so they don't get their priority back one by one.
     const hasLostPlace = retryAtMs !== null && dueMs === retryAtMs && callRetryAtMs === undefined;
@@ -88,7 +88,7 @@ export class ScheduleRetryService {
       next,
       retryAtMs,
       dueMs,
-      priorityDueMs: hasLostPlace ? getDeliveryDueMs(next, nowMs, flood) : null,
+      priorityDueMs: hasLostPlace ? getDeliveryDueMs(next, pending.alerts, nowMs, flood) : null,
     };
   }
 

@@ -111,9 +111,11 @@ function listDeliveryArms({ group, context, decision }: GroupFlush, groups: Grou
   for (const { integration, record } of decision.changes) {
     if (!decision.deliveries.includes(integration)) continue;
     const isCall = context.integrations.some(({ key, takesOnlyPages }) => takesOnlyPages && key === integration);
+    // A notification that was already pending has no alerts here, and keeps its earlier place.
+    const alerts = decision.alertsByIntegration.get(integration) ?? [];
     const dueMs = isCall
       ? getCallDueMs(record, decision.members.unacknowledged, context.nowMs, flood)
-      : getDeliveryDueMs(record, context.nowMs, flood);
+      : getDeliveryDueMs(record, alerts, context.nowMs, flood);
     arms.push({ partition: integration, id: group.id, dueMs, mode: 'earlier' });
   }
   return arms;

@@ -1,9 +1,9 @@
 import { toIntegrationName } from '@tocsin/api/timeline';
 import { unique } from '@tocsin/common/collections';
 import { labelValue } from '@tocsin/labels/label-set';
+import { isUrgentSeverity } from '@tocsin/labels/severity';
 import { listSchedules } from '../../on-call/escalations/escalation-text';
 import { findPersonOnCall } from '../../on-call/schedules/schedule';
-import { isUrgentSeverity } from '../../routing/severity';
 import { describeSuppressions } from './alert-sentences';
 import { describeShift } from './describe-shift';
 import type { Explanation } from './explanation';

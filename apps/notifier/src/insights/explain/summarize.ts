@@ -1,6 +1,7 @@
 import { ascending } from '@tocsin/common/order';
 import { getFiringSinceMs } from '@tocsin/labels/alert';
 import { labelValue } from '@tocsin/labels/label-set';
+import { getSeverity } from '@tocsin/labels/severity';
 import { resolvedText } from '../../storage/alerts/why-resolved';
 import { describeFiringState, describeRuleProblem, describeRuleWarnings, hasSurprisingState } from './alert-sentences';
 import type { Delivery } from './delivery-explanation';
@@ -64,7 +65,7 @@ function chooseLeadingHint(explanation: Explanation, hints: readonly Hint[]): Hi
   const { alert, labels, rules, earlier } = explanation;
   const isAboutState = alert === null && (rules.kind === 'rules' || earlier !== null);
   // A heartbeat is often discarded on purpose.
-  const isHeartbeat = labelValue(labels, 'alertname') === 'Watchdog' || labelValue(labels, 'severity') === 'none';
+  const isHeartbeat = labelValue(labels, 'alertname') === 'Watchdog' || getSeverity(labels) === 'none';
   const isIntended = ({ kind }: Hint): boolean => kind === 'note' || (kind === 'no integrations' && isHeartbeat);
   return hints.find((hint) => (isAboutState ? MISTAKES.has(hint.kind) : !isIntended(hint)));
 }

@@ -113,7 +113,7 @@ describe('groupIntoSections', () => {
         { kind: 'labels', names: ['alertname'] },
         'urgent',
       );
-      expect(sections.map((section) => section.class)).toEqual(['none', 'acknowledged', 'suppressed']);
+      expect(sections.map((section) => section.class)).toEqual(['warning', 'acknowledged', 'suppressed']);
     });
 
     it('knows who has them, unless an alert fired later', () => {

@@ -2,6 +2,7 @@ import type { Acknowledgement } from '@tocsin/api/acknowledgements';
 import type { Alert } from '@tocsin/api/live-events';
 import { getOrAdd, sumBy } from '@tocsin/common/collections';
 import { readAlertName, type Labels } from '@tocsin/labels/label-set';
+import { getSeverityRank, getTopSeverityRank } from '@tocsin/labels/severity';
 import { compareTexts } from '../../components/texts';
 import {
   type AlertClass,
@@ -11,7 +12,6 @@ import {
   getLabel,
   getNextPageMs,
   findLatest,
-  getSeverity,
   type SuppressedBy,
 } from '../../live/alert-properties';
 import type { Groups } from '../../live/snapshot';
@@ -28,6 +28,8 @@ export interface Section {
   readonly alerts: readonly Alert[];
   /** The category of the section's most urgent alert, such as `critical` or `acknowledged`. It sets the color. */
   readonly class: AlertClass;
+  /** The rank of the most severe active alert, which orders sections of the same color. */
+  readonly severityRank: number;
   /** The acknowledgement or suppression of each inactive alert, by fingerprint. */
   readonly inactive: ReadonlyMap<string, Acknowledgement | SuppressedBy>;
   /**
@@ -147,6 +149,7 @@ function completeSection(draft: SectionDraft, groups: Groups): Section {
   return {
     ...draft,
     class: byUrgency.find((name) => classes.has(name)) ?? 'suppressed',
+    severityRank: getTopSeverityRank(draft.alerts.filter(({ fingerprint }) => !inactive.has(fingerprint))),
     inactive,
     unanswered,
     inactivity: isActive ? null : (findLatest(acknowledgements) ?? [...inactive.values()][0] ?? null),
@@ -170,10 +173,12 @@ function alertOrder(sorting: Sorting, { inactive, unanswered }: Section): (a: Al
     return (a, b) => compareTexts(readAlertName(a.labels), readAlertName(b.labels)) || byLabels(a, b);
   const classRank = (alert: Alert): number =>
     byUrgency.indexOf(classifyAlert(alert, inactive.get(alert.fingerprint) ?? null));
-  const severityRank = ({ labels }: Alert): number => byUrgency.indexOf(getSeverity(labels));
   const answerRank = ({ fingerprint }: Alert): number => Number(!unanswered.has(fingerprint));
   return (a, b) =>
-    answerRank(a) - answerRank(b) || classRank(a) - classRank(b) || severityRank(a) - severityRank(b) || byTime(a, b);
+    answerRank(a) - answerRank(b) ||
+    classRank(a) - classRank(b) ||
+    getSeverityRank(a) - getSeverityRank(b) ||
+    byTime(a, b);
 }
 
 /** Compares two label sets by the first label whose values differ. */
@@ -201,7 +206,12 @@ function sectionOrder(sorting: Sorting): (a: Section, b: Section) => number {
       return byName;
     case 'urgent':
       // Break ties by the oldest alert, so that a section doesn't move when new alerts join it.
-      return (a, b) => answerRank(a) - answerRank(b) || rank(a) - rank(b) || b.oldestMs - a.oldestMs || byName(a, b);
+      return (a, b) =>
+        answerRank(a) - answerRank(b) ||
+        rank(a) - rank(b) ||
+        a.severityRank - b.severityRank ||
+        b.oldestMs - a.oldestMs ||
+        byName(a, b);
   }
 }
 

@@ -2,6 +2,7 @@ import type { AlertingRule } from '@tocsin/api/rules';
 import { appendTo, findMax } from '@tocsin/common/collections';
 import { formatCount } from '@tocsin/common/format-count';
 import { clamp } from '@tocsin/common/order';
+import { isMinorSeverity, isUrgentSeverity } from '@tocsin/labels/severity';
 import { Fragment, useState } from 'react';
 import { Cell, HeadingRow, Item, LimitedRows, Row, Rows } from '../../components/card';
 import { ChevronIcon, NoDataIcon } from '../../components/icons';
@@ -9,7 +10,7 @@ import type { Selection } from '../../components/list-controls';
 import { compareTexts } from '../../components/texts';
 import { Badge, StatusText } from '../../components/tones';
 import type { Period } from '../../graph/chart-data';
-import { getSeverity } from '../../live/alert-properties';
+import { getSeverityColor } from '../../live/alert-properties';
 import { formatShortDuration } from '../../time/format-time';
 import { Age, useNow } from '../../time/times';
 import { HISTORY_MS } from './firing-history.client';
@@ -126,7 +127,7 @@ function RuleRow({ entry, history, selection, sorting }: ListContext & { entry: 
   const { rule, group, status } = entry;
   const isActive = status === 'firing' || status === 'pending';
   const periods = history === null ? null : listFiringPeriods(history, rule);
-  const severity = getSeverity(rule.labels);
+  const severity = getSeverityColor(rule.labels);
   const bar = periods !== null && rule.type === 'alerting' && (
     <FiringBar periods={periods} sinceMs={getFiringSinceMs(rule)} severity={severity} />
   );
@@ -173,10 +174,13 @@ export function RuleState({ entry: { rule, status }, periods }: RuleStateProps) 
   if (status === 'unknown') return <span className="dimmed">Not evaluated yet</span>;
   if (rule.type === 'recording') return <span className="dimmed">Recording</span>;
   if (status === 'firing') {
-    const severity = getSeverity(rule.labels);
+    const severity = getSeverityColor(rule.labels);
+    // The label may be missing or a template, and the badge must not call such a rule's alerts warnings.
+    const value = rule.labels['severity'];
+    const isNamed = severity !== 'none' && (isUrgentSeverity(value) || isMinorSeverity(value));
     return (
       <Badge tone={severity === 'none' ? 'plain' : severity}>
-        {rule.active?.firing.toLocaleString('en')} {severity === 'none' ? 'firing' : severity}
+        {rule.active?.firing.toLocaleString('en')} {isNamed ? severity : 'firing'}
       </Badge>
     );
   }

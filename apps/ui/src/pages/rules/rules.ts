@@ -2,8 +2,9 @@ import type { Labels } from '@tocsin/api/labels';
 import type { Rule, RuleGroup } from '@tocsin/api/rules';
 import { descending } from '@tocsin/common/order';
 import { readAlertName } from '@tocsin/labels/label-set';
+import { getSeverityRank } from '@tocsin/labels/severity';
 import { formatAddress } from '../../browser/address';
-import { getLabel, getSeverity } from '../../live/alert-properties';
+import { getLabel } from '../../live/alert-properties';
 
 /** A rule in the list. */
 export interface RuleEntry {
@@ -29,8 +30,6 @@ export const sortings = { urgent: 'By state', slowest: 'Slowest first', file: 'F
 export type Sorting = keyof typeof sortings;
 
 const statusRank: Readonly<Record<RuleStatus, number>> = { failing: 0, firing: 1, pending: 2, unknown: 3, ok: 4 };
-
-const severityRank = { critical: 0, warning: 1, info: 2, none: 3 } as const;
 
 export function listRuleEntries(groups: readonly RuleGroup[]): RuleEntry[] {
   return groups.flatMap((group) =>
@@ -86,7 +85,7 @@ export function getRuleStatus(rule: Rule): RuleStatus {
 function compareUrgency(a: RuleEntry, b: RuleEntry): number {
   if (a.status !== b.status) return statusRank[a.status] - statusRank[b.status];
   if (a.status === 'ok' || a.status === 'unknown') return 0;
-  return severityRank[getSeverity(a.rule.labels)] - severityRank[getSeverity(b.rule.labels)];
+  return getSeverityRank(a.rule) - getSeverityRank(b.rule);
 }
 
 /** Filters and sorts rules. It searches for `text` in each rule's name, group, file, and expression. */

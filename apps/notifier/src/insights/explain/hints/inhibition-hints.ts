@@ -4,6 +4,7 @@ import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { matchesLabels } from '@tocsin/labels/matchers/matcher';
 import { findNearMiss } from '@tocsin/labels/matchers/near-miss';
 import { compareValues } from '@tocsin/labels/matchers/value-difference';
+import { isMinorSeverity, isUrgentSeverity } from '@tocsin/labels/severity';
 import type { AlertView, StoredAlert } from '../../../storage/alerts/alert-store';
 import type { LabelledAlert } from '../../../storage/notifications/suppression';
 import type { InhibitRule } from '../../../suppression/inhibition/inhibit-rule.schema';
@@ -69,9 +70,10 @@ function findReason(
     return nearMiss && describeNearMiss(nearMiss, isSource ? 'this alert' : 'that alert');
   }
   const isSwapped = matchesLabels(rule.source, labels) && matchesLabels(rule.target, other.labels);
-  const hidesCritical = other.labels['severity'] === 'critical' && labelValue(labels, 'severity') === 'warning';
+  const hidesCritical =
+    isUrgentSeverity(labelValue(other.labels, 'severity')) && isMinorSeverity(labelValue(labels, 'severity'));
   return isSwapped && hidesCritical
-    ? 'has this warning as its source, so it inhibits the critical alert instead'
+    ? 'has this less severe alert as its source, so it inhibits the urgent alert instead'
     : null;
 }
 

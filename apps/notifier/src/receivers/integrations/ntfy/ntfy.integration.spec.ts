@@ -282,11 +282,21 @@ describe('the built-in priority, tags, and size for ntfy', () => {
   it.each([
     [['critical'], 5],
     [['info', 'critical', 'warning'], 5],
+    [['warning', 'page'], 5],
+    [['P1'], 5],
+    [['error'], 5],
     [['warning'], 4],
+    [['low'], 4],
+    [['none'], 4],
     [[''], 4],
     [['info', 'info'], 2],
   ])('has for the severities %j the priority %i', (severities, expected) => {
     expect(renderMessageText(defaults, withSeverity(...severities), templates).priority).toBe(expected);
+  });
+
+  it("has a warning's priority without a severity", () => {
+    const alerts = [aNotifiedAlert({ labels: { alertname: 'DiskFull' } })];
+    expect(renderMessageText(defaults, { alerts }, templates).priority).toBe(4);
   });
 
   it('has a low priority and another symbol for resolved alerts', () => {
