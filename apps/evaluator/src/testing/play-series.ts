@@ -1,9 +1,11 @@
 import { NO_DATA } from '@tocsin/labels/alert';
+import type { Labels } from '@tocsin/labels/label-set';
 import { parseSeries } from '@tocsin/promql/parse-series';
 import type { AlertMessage } from '@tocsin/state/queue/alerts.queue';
 import type { Datasource } from '../datasource/datasource';
 import { SeriesDatasource } from '../datasource/series-datasource.client';
 import { RuleTestSeries } from '../dry-runs/rule-tests/rule-test-series.store';
+import type { RuleSeries, SeriesWriter } from '../recording/series-writer';
 import type { RuleGroup } from '../rules/rule-group';
 import { anEvaluator, type EvaluatorOverrides } from './an-evaluator';
 
@@ -23,10 +25,12 @@ export interface Play extends Pick<
   readonly until: number;
   /** Wraps the datasource, so that a test can inject failures or delays. */
   readonly through?: (datasource: SeriesDatasource) => Datasource;
+  /** Changes the labels of the series that rules write, as `write_relabel_configs` or a remote server may. */
+  readonly relabel?: (labels: Labels) => Labels;
 }
 
 /** Evaluates groups 10 s after each minute. Each evaluation reads its state from disk, as after a restart. */
-export async function playSeries({ series, groupsAt, until, through = (same) => same, ...parts }: Play) {
+export async function playSeries({ series, groupsAt, until, through = (same) => same, relabel, ...parts }: Play) {
   const store = loadSeries(series);
   const source = through(new SeriesDatasource(store.all));
   const queries: string[][] = [];
@@ -34,7 +38,8 @@ export async function playSeries({ series, groupsAt, until, through = (same) => 
     query: (...args: Parameters<Datasource['query']>) => (queries.at(-1)!.push(args[0]), source.query(...args)),
   });
   let groups = groupsAt(0);
-  const evaluator = anEvaluator({ onNoData: null, ...parts, datasource, writer: store, groups: () => groups });
+  const writer = relabel ? withRelabeling(store, relabel) : store;
+  const evaluator = anEvaluator({ onNoData: null, ...parts, datasource, writer, groups: () => groups });
   const changes: string[] = [];
   const last = new Map<string, string>();
   for (let minute = 0; minute <= until; minute++) {
@@ -54,6 +59,13 @@ export async function playSeries({ series, groupsAt, until, through = (same) => 
     }
   }
   return { ...evaluator, /** Such as `5m a resolved: series-gone`. */ changes, /** By minute. */ queries };
+}
+
+function withRelabeling(store: RuleTestSeries, relabel: (labels: Labels) => Labels): SeriesWriter {
+  const relabelRule = ({ ruleId, samples }: RuleSeries): RuleSeries => {
+    return { ruleId, samples: samples.map((sample) => ({ ...sample, labels: relabel(sample.labels) })) };
+  };
+  return { write: (batch) => store.write({ ...batch, rules: batch.rules.map(relabelRule) }) };
 }
 
 /** Returns a store with these series, in the notation of `Play.series`. */

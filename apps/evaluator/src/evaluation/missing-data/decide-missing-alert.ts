@@ -135,7 +135,8 @@ export function listHoldingTargets(alert: MissingAlert, silent: readonly SilentT
   });
 }
 
-function isSeriesGone({ why }: SilentTarget): boolean {
+/** Returns whether the series of a target have ended, although nothing shows that it is unavailable or removed. */
+export function isSeriesGone({ why }: SilentTarget): boolean {
   return why === 'series-gone' || why === 'no-source';
 }
 

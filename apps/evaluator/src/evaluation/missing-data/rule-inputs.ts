@@ -1,5 +1,5 @@
 import { findMax, getOrAdd, indexBy } from '@tocsin/common/collections';
-import { quote } from '@tocsin/go/text/quote';
+import { quote, quoteMeta } from '@tocsin/go/text/quote';
 import { type Labels, createLabels, labelValue } from '@tocsin/labels/label-set';
 import { compileSeriesMatcher } from '@tocsin/promql-engine/series-source';
 import type { Expression, LabelMatcher, VectorSelector } from '@tocsin/promql/ast';
@@ -15,7 +15,8 @@ import { ALERT_SERIES, type Rule, type RuleGroup } from '../../rules/rule-group'
 export interface RuleInputs {
   /** The rule's expression, in which each recorded series is replaced by the expression of its recording rule. */
   readonly expression: Expression;
-  readonly readsRecorded: boolean;
+  /** Null if no recorded series was replaced. */
+  readonly recorded: RecordedInputs | null;
   readonly inputs: readonly ExpressionInput[];
   /** The labels of the results that `absent` gives. */
   readonly absentLabels: readonly Labels[];
@@ -24,6 +25,14 @@ export interface RuleInputs {
   readonly rangeMs: number;
   /** Whether the rule combines series, so that it has a result while some of them are missing. */
   readonly isAggregated: boolean;
+}
+
+/** Other views of a rule on recorded series, for series that were relabeled after they were computed. */
+export interface RecordedInputs {
+  /** The rule with the recorded series themselves as its inputs. */
+  readonly asWritten: RuleInputs;
+  /** The rule with its recording rules inlined, where a matcher on a recorded series also accepts a missing label. */
+  readonly lenient: RuleInputs;
 }
 
 /** A recording rule is inlined only if the result looks back no further than this. Longer ranges are too expensive. */
@@ -52,22 +61,18 @@ export class RuleInputsCache {
   }
 
   private read(written: Expression): RuleInputs | null {
+    const asWritten = describeInputs(written, written);
+    const inlined = this.inline(written, (matchers) => matchers);
+    if (printExpression(inlined) === printExpression(written)) return asWritten.inputs.length === 0 ? null : asWritten;
+    const lenient = describeInputs(this.inline(written, acceptMissingLabels), written);
+    return { ...describeInputs(inlined, written), recorded: { asWritten, lenient } };
+  }
+
+  /** Replaces recorded series by their expressions, unless that would take more than `MAX_INPUTS` selectors. */
+  private inline(written: Expression, toInputMatchers: SelectorPath['toInputMatchers']): Expression {
     const budget = { selectors: MAX_INPUTS };
-    const followed = this.followed(written, { names: [], rangeMs: 0, budget });
-    const readsRecorded = budget.selectors >= 0 && printExpression(followed) !== printExpression(written);
-    const expression = readsRecorded ? followed : written;
-    // Ignore `ALERTS` series: they end whenever an alert resolves, which doesn't mean that data is missing.
-    const inputs = listInputs(expression).filter(({ selector }) => !ALERT_SERIES.has(selector.name));
-    if (inputs.length === 0 && !readsRecorded) return null;
-    return {
-      expression,
-      readsRecorded,
-      inputs,
-      absentLabels: listAbsentLabels(expression),
-      compared: findComparedValue(written),
-      rangeMs: longestRangeMs(inputs),
-      isAggregated: isAggregated(expression),
-    };
+    const followed = this.followed(written, { names: [], rangeMs: 0, budget, toInputMatchers });
+    return budget.selectors >= 0 ? followed : written;
   }
 
   private followed(node: Expression, way: SelectorPath): Expression {
@@ -105,7 +110,7 @@ export class RuleInputsCache {
     const texts = rules.map(({ expr, labels }) => {
       const inner = this.followed(parsePromql(expr), { ...way, names: [...way.names, name] });
       const others = matchers.filter((matcher) => matcher.name !== '__name__' && !Object.hasOwn(labels, matcher.name));
-      const text = printExpression(narrowExpression(inner, others));
+      const text = printExpression(narrowExpression(inner, way.toInputMatchers(others)));
       return withLabels(withLabels(`(${text})`, labels, '.*'), this.externalLabels, '');
     });
     return parsePromql(`(${texts.join(' or ')})`);
@@ -120,6 +125,68 @@ interface SelectorPath {
   readonly names: readonly string[];
   readonly rangeMs: number;
   readonly budget: { selectors: number };
+  /** Converts the matchers on a recorded series into those for the inputs of its recording rule. */
+  readonly toInputMatchers: (matchers: readonly LabelMatcher[]) => readonly LabelMatcher[];
+}
+
+function describeInputs(expression: Expression, written: Expression): RuleInputs {
+  // Ignore `ALERTS` series: they end whenever an alert resolves, which doesn't mean that data is missing.
+  const inputs = listInputs(expression).filter(({ selector }) => !ALERT_SERIES.has(selector.name));
+  return {
+    expression,
+    recorded: null,
+    inputs,
+    absentLabels: listAbsentLabels(expression),
+    compared: findComparedValue(written),
+    rangeMs: longestRangeMs(inputs),
+    isAggregated: isAggregated(expression),
+  };
+}
+
+function acceptMissingLabels(matchers: readonly LabelMatcher[]): LabelMatcher[] {
+  return matchers.flatMap((matcher): LabelMatcher[] => {
+    const { name, operator, value } = matcher;
+    if (compileSeriesMatcher(matcher)('')) return [matcher];
+    if (operator === '!=' || operator === '!~') return [];
+    return [{ name, operator: '=~', value: `${operator === '=' ? quoteMeta(value) : value}|` }];
+  });
+}
+
+/** Returns a test for whether an expression's result can get a label from somewhere other than its inputs. */
+export function createLabelTest(expression: Expression): (name: string, value: string) => boolean {
+  const nodes = listNodes(expression);
+  const absentLabels = listAbsentLabels(expression);
+  const inputs = listInputs(expression);
+  const inputsAtAnyTime = listInputs(withoutTimeModifiers(expression));
+  return (name, value) => {
+    if (nodes.some((node) => maySetLabel(node, name, value))) return true;
+    if (absentLabels.some((labels) => labelValue(labels, name) === value)) return true;
+    return inputsAtAnyTime.some(({ shares }) => shares(name)) && !inputs.some(({ shares }) => shares(name));
+  };
+}
+
+function maySetLabel(node: Expression, name: string, value: string): boolean {
+  if (node.kind === 'aggregation') return node.parameter?.kind === 'string' && node.parameter.value === name;
+  if (node.kind !== 'call') return false;
+  const [, target, replacement = '', , regex] = node.args.map((arg) => (arg.kind === 'string' ? arg.value : ''));
+  if (target !== name) return node.name === 'info';
+  const setsConstant = node.name === 'label_replace' && regex === '.*' && !replacement.includes('$');
+  return !setsConstant || replacement === value;
+}
+
+function withoutTimeModifiers(node: Expression): Expression {
+  if (node.kind === 'subquery') return withoutTimeModifiers(node.inner);
+  if (node.kind === 'matrixSelector') return withoutTimeModifiers(node.selector);
+  return node.kind === 'vectorSelector' ? { ...node, offset: 0, at: null } : mapOperands(node, withoutTimeModifiers);
+}
+
+/** Returns whether an expression may have a result although its selectors find nothing, as `… or vector(0)` does. */
+export function mayHaveResultWithoutSeries(expression: Expression): boolean {
+  return listNodes(expression).some((node) => node.kind === 'call' && /^(?:vector|scalar|absent)/.test(node.name));
+}
+
+function listNodes(node: Expression): Expression[] {
+  return [node, ...listOperands(node).flatMap(listNodes)];
 }
 
 /** Wraps an expression in `label_replace` calls that set each label if its current value matches regex `replaced`. */
@@ -145,6 +212,11 @@ export function narrowExpression(expression: Expression, matchers: readonly Labe
 export function withMatchers(selector: VectorSelector, matchers: readonly LabelMatcher[]): VectorSelector {
   // Prepend the new matchers, because the `__name__` matcher must stay last.
   return { ...selector, matchers: [...matchers, ...selector.matchers] };
+}
+
+/** Formats a selector with additional label matchers. */
+export function formatNarrowedSelector(selector: VectorSelector, matchers: readonly LabelMatcher[]): string {
+  return printExpression({ ...withMatchers(selector, matchers), edges: null });
 }
 
 function listAbsentLabels(node: Expression): Labels[] {

@@ -1,0 +1,143 @@
+import { unique } from '@tocsin/common/collections';
+import { filterEntries } from '@tocsin/common/records';
+import { type Labels, labelValue, NO_LABELS, pickLabels } from '@tocsin/labels/label-set';
+import type { LabelMatcher } from '@tocsin/promql/ast';
+import type { ExpressionInput } from '@tocsin/promql/expression-inputs';
+import { type CheckQueries, SeriesByLabels } from './check-queries.client';
+import { buildExamplesQuery, buildMatchers, type Span } from './queries';
+import { createLabelTest, formatNarrowedSelector, type RecordedInputs } from './rule-inputs';
+
+/** The labels that an alert would have if nothing had relabeled the recorded series that its rule reads. */
+interface ComputedLabels {
+  readonly labels: Labels;
+  /** Whether a label may have been renamed beyond recognition, so that `labels` also fit other alerts. */
+  readonly isAmbiguous: boolean;
+}
+
+/** How the label names of an alert differ from those of its input series. */
+interface LabelChanges {
+  readonly added: readonly string[];
+  readonly dropped: readonly string[];
+}
+
+/** The labels that a series passes on to the result of an expression, and the selector that found the series. */
+interface Example {
+  readonly input: ExpressionInput;
+  readonly labels: Labels;
+}
+
+/**
+ * Works out which labels of some alerts were changed after their recorded series were computed. It compares them with
+ * the series in the datasource, because the configuration doesn't show what a server such as Thanos Receive adds.
+ *
+ * Its methods reject with `CheckQueryError` if a query fails.
+ */
+export class ComputedLabelsFinder {
+  constructor(
+    private readonly rule: RecordedInputs,
+    private readonly span: Span,
+    private readonly checkQueries: CheckQueries,
+  ) {}
+
+  /** Returns each alert's labels without the added ones, and with the former names of the renamed ones. */
+  async find(labelSets: readonly Labels[]): Promise<ComputedLabels[]> {
+    const changes = await this.findChanges(labelSets);
+    const addedValues = changes.map(({ added }, at) => added.map((name) => labelSets[at]![name]!));
+    const formerNames = unique(changes.flatMap(({ added, dropped }) => (added.length > 0 ? dropped : [])));
+    const hasValue = await this.findValues(formerNames, () => addedValues.flat());
+    return changes.map(({ added, dropped }, at) => {
+      const renamed = dropped.flatMap((name) => {
+        const values = unique(addedValues[at]!).filter((value) => hasValue(name, value));
+        return values.length === 1 ? [[name, values[0]!] as const] : [];
+      });
+      const kept = filterEntries(labelSets[at]!, (name) => !added.includes(name));
+      return {
+        labels: { ...kept, ...Object.fromEntries(renamed) },
+        isAmbiguous: renamed.length < Math.min(added.length, dropped.length),
+      };
+    });
+  }
+
+  /** Returns the label sets without the labels for which any of them has a value that no input series has. */
+  async dropRewritten(labelSets: readonly Labels[]): Promise<Labels[]> {
+    const names = unique(labelSets.flatMap(Object.keys)).filter((name) => this.listSharing(name).length > 0);
+    const listValues = (name: string) => labelSets.map((labels) => labelValue(labels, name) ?? '');
+    const hasValue = await this.findValues(names, listValues);
+    const rewritten = names.filter((name) => !listValues(name).every((value) => hasValue(name, value)));
+    return labelSets.map((labels) => filterEntries(labels, (name) => !rewritten.includes(name)));
+  }
+
+  private async findChanges(labelSets: readonly Labels[]): Promise<LabelChanges[]> {
+    const { lenient, asWritten } = this.rule;
+    const mayCreate = createLabelTest(lenient.expression);
+    const examples = await this.findExamples(lenient.inputs, labelSets);
+    const unexplained = labelSets.map((labels, at) =>
+      Object.keys(labels).filter((name) => {
+        if (mayCreate(name, labels[name]!) || examples[at]!.some((one) => Object.hasOwn(one.labels, name)))
+          return false;
+        return this.listSharing(name).length === 0 || examples[at]!.some((one) => lacksLabel(one, name));
+      }),
+    );
+    // A label isn't added if the series is also recorded without it. The inputs that had the label were lost instead.
+    const recordedInputs = unexplained.flat().length > 0 ? asWritten.inputs : [];
+    const recorded = await this.findExamples(recordedInputs, labelSets);
+    return labelSets.map((labels, at) => {
+      const isLost = (name: string) =>
+        this.listSharing(name).length > 0 && recorded[at]!.some((one) => lacksLabel(one, name));
+      const inputNames = unique(examples[at]!.flatMap((one) => Object.keys(one.labels)));
+      return {
+        added: unexplained[at]!.filter((name) => !isLost(name)),
+        // `histogram_quantile` drops `le` by itself.
+        dropped: inputNames.filter((name) => !Object.hasOwn(labels, name) && name !== 'le'),
+      };
+    });
+  }
+
+  /** Returns, for each label set, examples of the series in which each of its labels is either equal or missing. */
+  private async findExamples(inputs: readonly ExpressionInput[], labelSets: readonly Labels[]): Promise<Example[][]> {
+    const names = unique(labelSets.flatMap(Object.keys));
+    const examples = labelSets.map((): Example[] => []);
+    const addExamples = async (input: ExpressionInput): Promise<void> => {
+      const shared = names.filter(input.shares);
+      const { samples } = await this.query(input, shared, buildMatchers(shared, [...labelSets, NO_LABELS]));
+      const listPresent = (labels: Labels) => shared.filter((name) => Object.hasOwn(labels, name));
+      for (const alike of Map.groupBy(samples, ({ labels }) => JSON.stringify(listPresent(labels))).values()) {
+        const present = listPresent(alike[0]!.labels);
+        const series = new SeriesByLabels(alike);
+        for (const [at, labels] of labelSets.entries()) {
+          const [sample] = series.find(pickLabels(labels, present));
+          if (sample) examples[at]!.push({ input, labels: filterEntries(sample.labels, input.shares) });
+        }
+      }
+    };
+    await Promise.all(inputs.map(addExamples));
+    return examples;
+  }
+
+  /** Looks up some values of each label, and returns a test for whether any input series has one of them. */
+  private async findValues(
+    names: readonly string[],
+    listValues: (name: string) => readonly string[],
+  ): Promise<(name: string, value: string) => boolean> {
+    const resultsByName = new Map<string, readonly SeriesByLabels[]>();
+    for (const name of names) {
+      const labelSets = listValues(name).map((value) => ({ [name]: value }));
+      const matchers = buildMatchers([name], labelSets);
+      const results = this.listSharing(name).map((input) => this.query(input, [name], matchers));
+      resultsByName.set(name, await Promise.all(results));
+    }
+    return (name, value) => resultsByName.get(name)?.some((series) => series.has({ [name]: value })) ?? false;
+  }
+
+  private listSharing(name: string): ExpressionInput[] {
+    return this.rule.lenient.inputs.filter((input) => input.shares(name));
+  }
+
+  private query({ selector }: ExpressionInput, by: readonly string[], matchers: readonly LabelMatcher[]) {
+    return this.checkQueries.ask(buildExamplesQuery(formatNarrowedSelector(selector, matchers), this.span, by));
+  }
+}
+
+function lacksLabel({ input, labels }: Example, name: string): boolean {
+  return input.shares(name) && !Object.hasOwn(labels, name);
+}
