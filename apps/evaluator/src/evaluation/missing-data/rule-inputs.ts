@@ -9,6 +9,7 @@ import { mapOperands, listOperands, replaceSelectors } from '@tocsin/promql/expr
 import { ALL_FEATURES } from '@tocsin/promql/features';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import { printExpression } from '@tocsin/promql/print-expression';
+import { abortsOnPartialResponse } from '../../datasource/partial-response';
 import { ALERT_SERIES, type Rule, type RuleGroup } from '../../rules/rule-group';
 
 /** The series that an alerting rule selects, and what its expression does with them. */
@@ -27,12 +28,14 @@ export interface RuleInputs {
   readonly isAggregated: boolean;
 }
 
-/** Other views of a rule on recorded series, for series that were relabeled after they were computed. */
+/** What a check needs to know about a rule on recorded series, which may have been relabeled since they were computed. */
 export interface RecordedInputs {
   /** The rule with the recorded series themselves as its inputs. */
   readonly asWritten: RuleInputs;
   /** The rule with its recording rules inlined, where a matcher on a recorded series also accepts a missing label. */
   readonly lenient: RuleInputs;
+  /** Whether one of the recording rules is in a group that rejects partial responses. */
+  readonly abortsOnPartial: boolean;
 }
 
 /** A recording rule is inlined only if the result looks back no further than this. Longer ranges are too expensive. */
@@ -44,6 +47,8 @@ const MAX_INPUTS = 32;
 /** Works out which series each rule selects (its `RuleInputs`), and caches the result for one set of rule groups. */
 export class RuleInputsCache {
   private readonly recordings: ReadonlyMap<string, readonly Rule[]>;
+  /** The rules of the groups that reject partial responses. */
+  private readonly aborting: ReadonlySet<Rule>;
   private readonly known = new WeakMap<Rule, RuleInputs | null>();
 
   /** `externalLabels` are the labels that remote write adds to recorded series. */
@@ -53,6 +58,7 @@ export class RuleInputsCache {
   ) {
     const rules = groups.flatMap(({ rules }) => rules.filter(({ kind, isVector }) => kind === 'recording' && isVector));
     this.recordings = Map.groupBy(rules, ({ name }) => name);
+    this.aborting = new Set(groups.flatMap((group) => (abortsOnPartialResponse(group.queryExtras) ? group.rules : [])));
   }
 
   /** Returns the series that a rule selects. Null if its expression selects no series or isn't PromQL. */
@@ -62,17 +68,19 @@ export class RuleInputsCache {
 
   private read(written: Expression): RuleInputs | null {
     const asWritten = describeInputs(written, written);
-    const inlined = this.inline(written, (matchers) => matchers);
+    const { inlined, used } = this.inline(written, (matchers) => matchers);
     if (printExpression(inlined) === printExpression(written)) return asWritten.inputs.length === 0 ? null : asWritten;
-    const lenient = describeInputs(this.inline(written, acceptMissingLabels), written);
-    return { ...describeInputs(inlined, written), recorded: { asWritten, lenient } };
+    const lenient = describeInputs(this.inline(written, acceptMissingLabels).inlined, written);
+    const abortsOnPartial = used.some((rule) => this.aborting.has(rule));
+    return { ...describeInputs(inlined, written), recorded: { asWritten, lenient, abortsOnPartial } };
   }
 
   /** Replaces recorded series by their expressions, unless that would take more than `MAX_INPUTS` selectors. */
-  private inline(written: Expression, toInputMatchers: SelectorPath['toInputMatchers']): Expression {
+  private inline(written: Expression, toInputMatchers: SelectorPath['toInputMatchers']) {
+    const used: Rule[] = [];
     const budget = { selectors: MAX_INPUTS };
-    const followed = this.followed(written, { names: [], rangeMs: 0, budget, toInputMatchers });
-    return budget.selectors >= 0 ? followed : written;
+    const followed = this.followed(written, { names: [], rangeMs: 0, budget, used, toInputMatchers });
+    return { inlined: budget.selectors >= 0 ? followed : written, used };
   }
 
   private followed(node: Expression, way: SelectorPath): Expression {
@@ -107,6 +115,7 @@ export class RuleInputsCache {
       way.budget.selectors--;
       return null;
     }
+    way.used.push(...rules);
     const texts = rules.map(({ expr, labels }) => {
       const inner = this.followed(parsePromql(expr), { ...way, names: [...way.names, name] });
       const others = matchers.filter((matcher) => matcher.name !== '__name__' && !Object.hasOwn(labels, matcher.name));
@@ -125,6 +134,8 @@ interface SelectorPath {
   readonly names: readonly string[];
   readonly rangeMs: number;
   readonly budget: { selectors: number };
+  /** Collects the recording rules that were inlined. */
+  readonly used: Rule[];
   /** Converts the matchers on a recorded series into those for the inputs of its recording rule. */
   readonly toInputMatchers: (matchers: readonly LabelMatcher[]) => readonly LabelMatcher[];
 }
