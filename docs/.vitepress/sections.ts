@@ -32,6 +32,7 @@ export const SECTIONS: readonly Section[] = [
     pages: {
       'alerting-rules': 'Alerting rules',
       'missing-data': 'Missing data',
+      'rules-on-logs': 'Rules on logs',
       routing: 'Routing',
       receivers: 'Receivers',
       webhooks: 'Receive webhooks',

@@ -47,6 +47,8 @@ interface EvaluatedRule {
   readonly id: string;
   readonly name: string;
   readonly query: string;
+  /** Set if `query` is LogsQL, as in vmalert. Not in Prometheus's API. */
+  readonly datasourceType?: 'vlogs';
   readonly labels: Labels;
   /** `unknown` if the rule has never been evaluated. */
   readonly health: 'ok' | 'err' | 'unknown';

@@ -141,6 +141,10 @@ function checkText(name: string, text: ExtractedConfigText, checks: RuleChecks):
     return { outcome: 'invalid', problems: read.findings.map((one) => formatRuleFinding(name, one)), rules: [] };
   }
   for (const warning of read.warnings) console.err(`WARNING: ${formatRuleFinding(name, warning)}\n`);
+  if (read.rules.groups.some(({ type }) => type === 'vlogs')) {
+    const advice = 'run them with tocsin rules try, on an evaluator whose --datasource.url leads to VictoriaLogs';
+    console.err(`WARNING: ${name}: the LogsQL expressions in groups of type vlogs were not checked; ${advice}\n`);
+  }
   const rules = locateRules(name, read);
   const others = rules.flatMap((rule) => {
     return lintRule(rule, (lint) => RULE_MISTAKES.has(lint) && !lints.has(lint), retentionMs);

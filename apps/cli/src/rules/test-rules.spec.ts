@@ -50,6 +50,18 @@ describe('tocsin test rules', () => {
     },
   );
 
+  it('skips rules on logs with a warning, and fails a test of one', async () => {
+    write('logs.yml', 'groups: [{name: logs, type: vlogs, rules: [{alert: Errors, expr: error | count()}]}]');
+    const run = (tests: string) =>
+      tocsin('test', 'rules', write('test.yml', `rule_files: [rules.yml, logs.yml]\ntests:${tests}`));
+    expect(await run(test('other', 'a'))).toMatchObject({ code: 0, err: expect.stringContaining('logs is skipped') });
+    const ofLogs = await run(' [{alert_rule_test: [{eval_time: 1m, alertname: Errors, exp_alerts: []}]}]');
+    expect(ofLogs).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('cannot test Errors: rule tests run only PromQL'),
+    });
+  });
+
   it('has the output and exit code of promtool for a failure', async () => {
     const file = write('test.yml', fileWith(test('right', 'a'), test('wrong', 'b')));
     const { code, out, err } = await tocsin('test', 'rules', file, exampleFile);

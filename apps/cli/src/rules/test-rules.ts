@@ -59,7 +59,7 @@ async function testFile(path: string, flags: FlagValues, console: Console): Prom
   const names = flags.texts('run');
   const tests = file.tests.filter(({ name }) => names.length === 0 || names.some((pattern) => isMatch(pattern, name)));
   if (tests.length === 0) return suite;
-  const rules = await loadRules(ruleFiles, file, flags);
+  const rules = skipRulesOnLogs(await loadRules(ruleFiles, file, flags), tests);
   for (const warning of rules.ok ? rules.warnings : []) console.err(`  WARNING: ${warning}\n`);
   const error = rules.ok ? explainEmptyRun(file, ruleFiles, rules.groups) : null;
   if (error !== null) return { ...suite, error };
@@ -72,6 +72,27 @@ async function testFile(path: string, flags: FlagValues, console: Console): Prom
     cases.push({ name: test.title, failures: await runTest(test, file, rules, notifications, flags, console) });
   }
   return { ...suite, cases };
+}
+
+/** Leaves out the groups of `type: vlogs` with a warning, or fails if a test is about one of their rules. */
+function skipRulesOnLogs(loaded: LoadedRules, tests: readonly RuleTest[]): LoadedRules {
+  if (!loaded.ok) return loaded;
+  const reason = 'rule tests run only PromQL, not the LogsQL of type vlogs';
+  const skipped = loaded.groups.filter(({ rules }) => rules.some(({ isOnLogs }) => isOnLogs));
+  const isTested = (name: string) =>
+    tests.some(
+      ({ alerts, expressions }) =>
+        alerts.some(({ alertname }) => alertname === name) ||
+        expressions.some(({ expression }) => expression.split(/[^\w:]/).includes(name)),
+    );
+  const tested = skipped.flatMap(({ rules }) => rules.filter(({ name }) => isTested(name)));
+  const errors = tested.map(({ name }) => `cannot test ${name}: ${reason}; use tocsin rules try instead`);
+  if (errors.length > 0) return { ok: false, errors };
+  return {
+    ...loaded,
+    groups: loaded.groups.filter((group) => !skipped.includes(group)),
+    warnings: [...loaded.warnings, ...skipped.map(({ name }) => `group ${name} is skipped: ${reason}`)],
+  };
 }
 
 /** Returns why the tests of a file would pass without examining anything, or null if they examine something. */

@@ -127,6 +127,7 @@ function toAlertingView(
     ...toHealthView(health),
     type: 'alerting',
     id: rule.id,
+    ...toLanguageView(rule),
     ...toNoDataView(alerts),
     ...(listed === null && summarizeAlerts(alerts)),
   };
@@ -160,8 +161,13 @@ function toNoDataView(alerts: RuleAlerts): Pick<api.AlertingRule, 'noData'> {
   return reason === undefined ? {} : { noData: { alerts: reasons.length, reason } };
 }
 
-function toRecordingView({ id, name, expr, labels }: RecordingRule, health: RuleHealth | undefined): api.RecordingRule {
-  return { name, query: expr, labels, ...toHealthView(health), type: 'recording', id };
+function toRecordingView(rule: RecordingRule, health: RuleHealth | undefined): api.RecordingRule {
+  const { id, name, expr, labels } = rule;
+  return { name, query: expr, labels, ...toHealthView(health), type: 'recording', id, ...toLanguageView(rule) };
+}
+
+function toLanguageView({ isOnLogs }: Rule): Pick<api.Rule, 'datasourceType'> {
+  return isOnLogs ? { datasourceType: 'vlogs' } : {};
 }
 
 function toHealthView(

@@ -24,7 +24,7 @@ const RULE_BODY = {
   properties: {
     alert: text('Name of an alerting rule.'),
     record: text('Name of a recording rule.'),
-    expr: text('PromQL.'),
+    expr: text('PromQL, or LogsQL with a `stats` pipe.'),
     for: text('Such as `5m`.'),
     labels,
     annotations: labels,

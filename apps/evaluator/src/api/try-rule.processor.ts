@@ -1,3 +1,4 @@
+import { isRecord } from '@tocsin/common/json';
 import { machineClock } from '@tocsin/common/time/clock';
 import type { CallMain } from '@tocsin/common/worker/channel.client';
 import { serveTasks } from '@tocsin/common/worker/serve.processor';
@@ -5,6 +6,7 @@ import { formatFloat } from '@tocsin/go/number/format-float';
 import { formatRfc3339Nano } from '@tocsin/go/time/rfc3339';
 import { formatHistogram, type NativeHistogram } from '@tocsin/promql/native-histogram';
 import { type DatasourceResult, EMPTY_RESULT, mayLackSeries } from '../datasource/datasource';
+import { hasPipe } from '../datasource/logsql';
 import { createTrialEvaluator } from '../evaluation/evaluate-rule.service';
 import type { EvaluatedRule } from '../evaluation/evaluation';
 import { parseRuleFile } from '../rules/parse-rule-files';
@@ -39,7 +41,9 @@ serveTasks(tasks);
 
 /** Evaluates a submitted rule once, starting from an empty state. Sends no alerts, and writes nothing. */
 async function tryRule({ entry, atMs, external }: TryRuleTask, call: CallMain): Promise<TryRuleResult> {
-  const text = JSON.stringify({ groups: [{ name: 'tried', rules: [entry] }] });
+  const isOnLogs = isRecord(entry) && typeof entry['expr'] === 'string' && hasPipe(entry['expr']);
+  const type = isOnLogs ? 'vlogs' : 'prometheus';
+  const text = JSON.stringify({ groups: [{ name: 'tried', type, query_offset: '0s', rules: [entry] }] });
   const defaults = { intervalMs: 60_000, queryOffsetMs: 0 };
   // Language `any`, because the datasource checks the expression.
   const parsed = parseRuleFile('rule', text, { defaults, nameMode: 'utf8', language: 'any' });
@@ -49,7 +53,8 @@ async function tryRule({ entry, atMs, external }: TryRuleTask, call: CallMain): 
   if (group === undefined || rule === undefined) return { kind: 'invalid', error: 'no rule' };
 
   // Send queries through the main thread, which has the datasource's connections and credentials.
-  const query = async (expr: string, queryAtMs: number) => (await call('query', expr, queryAtMs)) as DatasourceResult;
+  const query = async (expr: string, queryAtMs: number) =>
+    (await call('query', expr, queryAtMs, group.queryExtras.logsIntervalMs)) as DatasourceResult;
   const startedAtMs = machineClock.nowMs();
   const result = await query(rule.expr, atMs);
   const results = new Map([[rule, { ...result, durationMs: machineClock.nowMs() - startedAtMs }]]);

@@ -44,6 +44,12 @@ const samples = (...all: readonly object[]) => ({
 });
 
 describe('BuiltInDatasource', () => {
+  it('names the fix for a rule on logs', async () => {
+    const extras = { params: [], headers: [], logsIntervalMs: 60_000 };
+    const result = await new BuiltInDatasource(source).query('* | count()', 0, new AbortController().signal, extras);
+    expect(result).toEqual({ kind: 'failed', reason: expect.stringContaining('set --datasource.url') });
+  });
+
   it('evaluates the expressions of a group in one call', async () => {
     const datasource = new BuiltInDatasource(source);
     expect(await datasource.queryAll(queries('up', '1', 'up[5m]', 'topk(NaN, up)'), 60_000, never)).toEqual([

@@ -82,7 +82,11 @@ export function toSendContext(
   { resendDelayMs }: EvaluationOptions,
 ): SendContext {
   const { evaluationTimeMs, group, previous, resendBeforeMs } = evaluation;
-  const intervals = { intervalMs: group.intervalMs, previousIntervalMs: previous?.summary.intervalMs };
+  const intervals = {
+    intervalMs: group.intervalMs,
+    queryOffsetMs: group.queryOffsetMs,
+    previousIntervalMs: previous?.summary.intervalMs,
+  };
   return { evaluationTimeMs, ...intervals, resendDelayMs, resendBeforeMs, external, relabelConfigs };
 }
 

@@ -44,7 +44,8 @@ export function orderRules(rules: readonly Rule[]): RuleOrder {
 }
 
 /** Returns whether a rule may read the series that `writer` produces. */
-export function mayRead({ reads }: Rule, writer: Rule): boolean {
+export function mayRead({ reads, isOnLogs }: Rule, writer: Rule): boolean {
+  if (isOnLogs) return false;
   return reads === null || reads.some((selector) => selectsFrom(selector, writer));
 }
 

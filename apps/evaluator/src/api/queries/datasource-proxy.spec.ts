@@ -131,6 +131,12 @@ describe('DatasourceProxyController', () => {
 });
 
 describe('GET /graph', () => {
+  it('redirects the link of an alert on logs to VictoriaLogs, even if there is a web UI', async () => {
+    await serve({ notifierPublicUrl: 'https://tocsin.example/t' });
+    const response = await fetch(`${api.url}/graph?g0.expr=error|count()&type=vlogs`, { redirect: 'manual' });
+    expect(response.headers.get('location')).toMatch(/^http:\/\/[^@?]+\/select\/vmui\/#\/\?query=error&/);
+  });
+
   it('shows the current result of an expression', async () => {
     answer = (_, response) => response.end(vector({ metric: { __name__: 'up', job: '<a>' }, value: [1, '0'] }));
     await serve();
@@ -156,6 +162,17 @@ describe('GET /graph', () => {
 });
 
 describe('POST /api/tocsin/v1/rules/evaluate', () => {
+  it('takes an expression with a pipe for LogsQL', async () => {
+    answer = (_, response) => response.end(vector({ metric: { __name__: 'n', 'k8s.pod': 'a' }, value: [1, '2'] }));
+    await serve();
+    const body = JSON.stringify({ alert: 'A', expr: '* | stats by (k8s.pod) count() n' });
+    const headers = { 'content-type': 'application/json' };
+    const response = await fetch(`${api.url}/api/tocsin/v1/rules/evaluate`, { method: 'POST', headers, body });
+    expect(await response.json()).toMatchObject({
+      data: { alerts: [{ labels: { k8s_pod: 'a', stats_result: 'n' } }] },
+    });
+  });
+
   const evaluate = async (body: unknown) => {
     const response = await fetch(`${api.url}/api/tocsin/v1/rules/evaluate`, {
       method: 'POST',

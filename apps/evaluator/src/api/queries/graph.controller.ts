@@ -11,6 +11,7 @@ import { formatHistogram } from '@tocsin/promql/native-histogram';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { type DatasourceResult, formatSeries } from '../../datasource/datasource';
 import { DatasourceService } from '../../datasource/datasource.service';
+import { toLogsUiPath } from '../../rules/logs-link';
 import { closedSignal } from '../../web/envelope.sender';
 import { QueryOptions } from './query-options';
 
@@ -25,7 +26,7 @@ const HEADERS = {
  * Serves the `generatorURL` links of alerts, at `/graph` and at Prometheus 3's `/query`.
  *
  * Redirects to the datasource's public URL, or else to the web UI. If neither is known, it shows the query result
- * itself.
+ * itself. The link of an alert on logs always leads to the web UI of VictoriaLogs.
  */
 @Controller(['graph', 'query'])
 export class GraphController {
@@ -40,6 +41,9 @@ export class GraphController {
   async get(@Caller() caller: Identity, @Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
     const { datasourcePublicUrl, notifierPublicUrl, notifier } = this.options;
     const search = request.url.slice(getRequestPath(request).length);
+    const logsPath = toLogsUiPath(new URLSearchParams(search));
+    const logsUrl = logsPath === null ? null : this.findLogsUrl(caller);
+    if (logsUrl !== null) return void reply.redirect(`${logsUrl}${logsPath}`, 302);
     if (this.datasource.connection !== null && datasourcePublicUrl) {
       return void reply.redirect(`${datasourcePublicUrl}/graph${search}`, 302);
     }
@@ -52,6 +56,16 @@ export class GraphController {
     if (!isPermitted(caller, QUERYING)) throw toAccessError(caller, QUERYING);
     const result = await this.query(expr, this.clock.nowMs(), closedSignal(reply));
     void reply.headers(HEADERS).send(graphPage(expr, result));
+  }
+
+  /** Returns the URL of VictoriaLogs without credentials, or null if there is none. Only its public URL needs no login. */
+  private findLogsUrl(caller: Identity): string | null {
+    const { connection } = this.datasource;
+    if (connection?.kind !== 'remote') return null;
+    if (this.options.datasourcePublicUrl) return this.options.datasourcePublicUrl;
+    if (!isPermitted(caller, QUERYING)) throw toAccessError(caller, QUERYING);
+    const { origin, pathname } = new URL(connection.servers.options.urls[0]!);
+    return origin + pathname.replace(/\/$/, '');
   }
 
   private async query(expr: string, atMs: number, signal: AbortSignal) {

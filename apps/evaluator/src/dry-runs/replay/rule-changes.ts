@@ -145,7 +145,7 @@ function findCause({ before, after }: NamedRules, causesByRule: ReadonlyMap<Rule
   for (const [writer, cause] of causesByRule) {
     // An expression that isn't PromQL has no known selectors, but it has to name the series that it reads.
     const reads = (reader: Rule) =>
-      reader.reads === null ? reader.expr.includes(writer.name) : mayRead(reader, writer);
+      reader.reads === null && !reader.isOnLogs ? reader.expr.includes(writer.name) : mayRead(reader, writer);
     if (readers.some(reads)) return cause;
   }
   return null;

@@ -121,8 +121,9 @@ export class DatasourceClient {
     const range = { startMs: endMs - rangeMs, endMs, stepMs: rangeMs / 120 };
     try {
       const rules = await this.evaluator.get(buildRulesPath(readAlertName(labels), labels), GRAPH_TIMEOUT_MS);
-      const expr = findRuleAlert(readRules(rules, labels), labels)?.rule.query;
-      if (expr === undefined) return null;
+      const rule = findRuleAlert(readRules(rules, labels), labels)?.rule;
+      if (rule === undefined || rule.datasourceType === 'vlogs') return null;
+      const expr = rule.query;
       const { measured, thresholds } = parseCondition(expr);
       const own = findAlertSeries(await this.ask<InstantQueryData>('query', { query: expr }, GRAPH_TIMEOUT_MS), labels);
       if (own === null) return null;

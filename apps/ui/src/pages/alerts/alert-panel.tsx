@@ -251,7 +251,7 @@ function AlertGraph({ alert, isResolved }: ShownAlert) {
   const { labels, startsAt } = alert;
   const endMs = useAlertEnd(alert, isResolved);
   const rule = useAlertingRule(alert);
-  if (rule === null) return null;
+  if (rule === null || rule?.datasourceType === 'vlogs') return null;
   return <LazyConditionGraph expr={rule?.query ?? ''} alert={labels} firing={[{ startMs: startsAt, endMs }]} />;
 }
 

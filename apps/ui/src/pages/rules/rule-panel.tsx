@@ -41,6 +41,7 @@ export function RulePanel({ entry, history, onBack }: Props) {
   const firing = alerts.length === 0 ? [] : [{ startMs, endMs: null }];
   const receivers = new Set(alerts.flatMap((alert) => alert.groups.flatMap((id) => groups.get(id)?.receiver ?? [])));
   const noData = describeNoData(rule);
+  const hasGraph = rule.datasourceType !== 'vlogs';
   return (
     <Panel title={rule.name} label="Rule" back={{ to: 'Rules', onBack }}>
       <p className="dimmed">
@@ -66,18 +67,17 @@ export function RulePanel({ entry, history, onBack }: Props) {
         </Note>
       )}
       <ButtonRow>
-        {alerting === null ? (
+        {alerting === null && hasGraph && (
           <LinkButton leftSection={<GraphIcon />} href={formatQueryAddress(rule.query)}>
             Show graph
           </LinkButton>
-        ) : (
-          <AlertLinks rule={alerting} />
         )}
+        {alerting !== null && <AlertLinks rule={alerting} />}
       </ButtonRow>
-      {alerting !== null && status !== 'failing' && (
+      {alerting !== null && hasGraph && status !== 'failing' && (
         <LazyConditionGraph expr={rule.query} alert={null} firing={firing} />
       )}
-      <PanelSection title="Expression">
+      <PanelSection title={hasGraph ? 'Expression' : 'LogsQL expression'}>
         <pre className="code-block">{rule.query}</pre>
       </PanelSection>
       <PanelSection title="Details">
