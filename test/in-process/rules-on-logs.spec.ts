@@ -82,10 +82,10 @@ describe('a rule on logs', () => {
   });
 
   it('links to the lines that made the alert fire', async () => {
-    const { sent } = await evaluate({ expr: ERRORS });
+    const { sent } = await evaluate({ expr: `_time:2m ${ERRORS}` });
     const path = toLogsUiPath(new URL(sent[0]!.generatorURL).searchParams)!;
     const { query = '', ...period } = Object.fromEntries(new URLSearchParams(path.split('?')[1]));
-    expect(period).toMatchObject({ 'g0.range_input': '1m', 'g0.end_input': '2026-01-01T00:01:00.000Z' });
+    expect(period).toMatchObject({ 'g0.range_input': '2m', 'g0.end_input': '2026-01-01T00:01:00.000Z' });
     const found = await fetch(`${url}/select/logsql/query`, { method: 'POST', body: new URLSearchParams({ query }) });
     expect((await found.text()).match(/(?<="k8s.pod":")\w/g)).toEqual(['a', 'a']);
   });

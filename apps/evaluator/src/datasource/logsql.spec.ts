@@ -7,6 +7,8 @@ describe('LogsQL', () => {
     '{app="a"} AND ("_time":"5m" error)',
     '_time:[2026-01-01T00:00Z, 2026-01-02T00:00Z) "a or b"',
     '_time:>2026-01-01Z _time:<2026-01-02Z',
+    '* | "error" AND _time:5m',
+    'options(global_filter=(_time:5m)) error',
     'error | filter _time:5m offset 1h',
   ])('%s has a time range', (filter) => {
     expect(hasTimeRange(`${filter} | count()`)).toBe(true);

@@ -6,6 +6,7 @@ interface Token {
   /** As written, but without the quotes of a string. For brackets, the opening one. */
   readonly text: string;
   readonly start: number;
+  readonly end: number;
   readonly isString: boolean;
   /** Null unless the token is a pair of brackets. */
   readonly inner: Token[] | null;
@@ -27,7 +28,13 @@ function splitIntoStages(expr: string): Token[][] {
     if (text === '|' && open.length === 0) stages.push([]);
     const isString = /^["'`]/.test(text);
     const inner = '([{'.includes(text) ? [] : null;
-    (open.at(-1) ?? stages.at(-1)!).push({ text: isString ? text.slice(1, -1) : text, start, isString, inner });
+    (open.at(-1) ?? stages.at(-1)!).push({
+      text: isString ? text.slice(1, -1) : text,
+      start,
+      end: start + text.length,
+      isString,
+      inner,
+    });
     if (inner !== null) open.push(inner);
   }
   return stages;
@@ -51,17 +58,20 @@ export function hasTimeRange(expr: string): boolean {
   return bounds.has('start') && bounds.has('end');
 }
 
-/** Returns the duration in a plain filter such as `_time:5m`. Null if the query has no such filter. */
-export function findTimeDuration(expr: string): string | null {
-  const plain = listTimeFilters(expr).find(([value, next]) => isDuration(value) && !isKeyword(next, 'offset'));
-  return plain?.[0]?.text ?? null;
+/** Splits a plain filter such as `_time:5m` off a query, leaving `*` in its place. Null if there is no such filter. */
+export function extractTimeDuration(expr: string): { readonly duration: string; readonly rest: string } | null {
+  const isPlain = ([, , value, next]: Token[]) => isDuration(value) && !isKeyword(next, 'offset');
+  const [field, , value] = listTimeFilters(expr).find(isPlain) ?? [];
+  if (field === undefined || value === undefined) return null;
+  return { duration: value.text, rest: `${expr.slice(0, field.start)}*${expr.slice(value.end)}` };
 }
 
-/** Returns the first two tokens after the colon of each `_time` filter that applies to the whole query. */
+/** Returns the first four tokens of each `_time` filter that applies to the whole query. */
 function listTimeFilters(expr: string): Token[][] {
   const stages = splitIntoStages(expr);
   // VictoriaLogs merges the filter pipes at the start into the query's own filter.
-  const isFilterPipe = ([, first, second]: Token[]) => isKeyword(first, 'filter', 'where') || isKeyword(second, ':');
+  const isFilterPipe = ([, first, second]: Token[]) =>
+    isKeyword(first, 'filter', 'where') || first?.isString || isKeyword(second, ':');
   const end = stages.findIndex((stage, at) => at > 0 && !isFilterPipe(stage));
   const conjunctions = end < 0 ? stages : stages.slice(0, end);
   const filters: Token[][] = [];
@@ -70,7 +80,7 @@ function listTimeFilters(expr: string): Token[][] {
     for (const [at, token] of tokens.entries()) {
       const before = tokens[at - 1];
       if (isKeyword(before, 'not', '!', '-', ':')) continue;
-      if (token.text === '_time' && isKeyword(tokens[at + 1], ':')) filters.push(tokens.slice(at + 2, at + 4));
+      if (token.text === '_time' && isKeyword(tokens[at + 1], ':')) filters.push(tokens.slice(at, at + 4));
       if (token.text === '(' && token.inner !== null && !isArgumentList(token, before)) conjunctions.push(token.inner);
     }
   }
@@ -78,11 +88,12 @@ function listTimeFilters(expr: string): Token[][] {
 }
 
 function isArgumentList(brackets: Token, before: Token | undefined): boolean {
-  if (before === undefined || isKeyword(before, 'and', 'filter', 'where')) return false;
-  return isKeyword(before, 'in') || before.start + before.text.length === brackets.start;
+  // The filter in `options(global_filter=(…))` applies to the whole query.
+  if (before === undefined || isKeyword(before, 'and', 'filter', 'where', 'options', '=')) return false;
+  return isKeyword(before, 'in') || before.end === brackets.start;
 }
 
-function listBounds([first, second]: readonly Token[]): ('start' | 'end')[] {
+function listBounds([, , first, second]: readonly Token[]): ('start' | 'end')[] {
   if (first === undefined || isKeyword(first, 'day_range', 'week_range', '*')) return [];
   if (isKeyword(first, 'offset')) return ['end'];
   // A duration is an age, so `_time:>5m` means older, and `_time:>2026-01-01` means newer.

@@ -1,7 +1,7 @@
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
-import { findCountedLines, findTimeDuration, hasTimeRange, toAlertLabelName } from '../datasource/logsql';
+import { extractTimeDuration, findCountedLines, hasTimeRange, toAlertLabelName } from '../datasource/logsql';
 import type { AlertingRule } from './rule-group';
 
 /** The range of the link if a rule's `_time` filter isn't a plain duration. The filter itself narrows it further. */
@@ -16,7 +16,9 @@ export function prepareLogsLinks(
   intervalMs: number,
 ): (labels: Labels, endMs: number) => string {
   const { expr } = rule;
-  const range = hasTimeRange(expr) ? (findTimeDuration(expr) ?? WIDE_RANGE) : formatPrometheusDuration(intervalMs);
+  const range = hasTimeRange(expr)
+    ? (extractTimeDuration(expr)?.duration ?? WIDE_RANGE)
+    : formatPrometheusDuration(intervalMs);
   const fields = findCountedLines(expr).fields.filter((field) => !Object.hasOwn(rule.labels, toAlertLabelName(field)));
   return (labels, endMs) => {
     const filters = fields.flatMap((field) => {
@@ -31,7 +33,9 @@ export function prepareLogsLinks(
 /** Converts the parameters of an alert's link into a path in the web UI of VictoriaLogs. Null if it isn't about logs. */
 export function toLogsUiPath(link: URLSearchParams): string | null {
   if (link.get('type') !== 'vlogs') return null;
-  const { query } = findCountedLines(link.get('g0.expr') ?? '');
+  const counted = findCountedLines(link.get('g0.expr') ?? '').query;
+  // With `_time:5m` in the query, the web UI would ignore the link's period, and show the five minutes before the click.
+  const query = extractTimeDuration(counted)?.rest ?? counted;
   const filter = link.get('filter');
   const params = new URLSearchParams({
     // The line break ends any comment in the query's last line.

@@ -12,7 +12,7 @@ function rename(from: string, to: string, prefix = ''): Relabel {
   return ({ [from]: value, ...labels }) => (value === undefined ? labels : { ...labels, [to]: prefix + value });
 }
 
-const RELABELINGS: Record<string, Relabel> = {
+const CHANGES: Record<string, Relabel> = {
   'is unchanged': (labels) => labels,
   'is added': addTenant,
   'is dropped': ({ env: _, ...labels }) => labels,
@@ -58,7 +58,7 @@ function loseHost(expr: string): string {
   return expr.replace(/\b(mem|up)\b(?![{|"])/g, '$1{}').replace(/\b(?:mem|up)\{|\{(?=__name__)/g, '$&instance!="a",');
 }
 
-describe.each(Object.entries(RELABELINGS))('if a label of a recorded series %s', (_, relabel) => {
+describe.each(Object.entries(CHANGES))('if a label of a recorded series %s', (_, relabel) => {
   it.each([
     ['recovers', RECOVERS, 'resolved: the value is now 10, threshold 80'],
     ['dies', DIES, 'no data: target a is down'],

@@ -27,10 +27,11 @@ export function describeThreshold(rule: Rule): string | null {
 }
 
 /** Formats the value of the alert that is furthest past the threshold. Null without a threshold or without alerts. */
-export function formatWorstValue({ query, active }: AlertingRule): string | null {
-  const comparison = findComparison(query);
-  if (comparison === null || active === undefined) return null;
-  const value = Number(comparison.operator.startsWith('<') ? active.lowestValue : active.highestValue);
+export function formatWorstValue({ query, active, datasourceType }: AlertingRule): string | null {
+  // The threshold of a rule on logs is in its last filter, such as `errors:>10`.
+  const operator = datasourceType === 'vlogs' ? query.match(/[<>]/g)?.at(-1) : findComparison(query)?.operator;
+  if (operator === undefined || active === undefined) return null;
+  const value = Number(operator.startsWith('<') ? active.lowestValue : active.highestValue);
   return Number.isFinite(value) ? formatShortNumber(value) : null;
 }
 
