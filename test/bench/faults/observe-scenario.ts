@@ -14,6 +14,9 @@ const SETTLE_MS = 10_000;
 const SEND_TIMEOUT_MS = 10_000;
 const VALID_RESENDS = 4;
 
+/** The proxies run in this process, so a longer stall is a fault of every link, on top of the scenario's. */
+const MAX_LAG_MS = 2_000;
+
 /** An observation, with what it takes to investigate it. */
 export interface RecordedRun extends Observation {
   /** All other times count from here. */
@@ -22,7 +25,7 @@ export interface RecordedRun extends Observation {
   readonly logs: readonly string[];
 }
 
-/** Runs a new cluster through a scenario. Throws if one of its processes doesn't start, or exits. */
+/** Runs a new cluster through a scenario. Throws if a process doesn't start or exits, or if the machine is too busy. */
 export async function observeScenario(scenario: Scenario, contender: Contender): Promise<RecordedRun> {
   const started = new Started();
   try {
@@ -40,6 +43,11 @@ export async function observeScenario(scenario: Scenario, contender: Contender):
     if (crashed) throw new Error(`a process exited during the run:\n${crashed.tail()}`);
     // A graceful shutdown would wait for the requests that hang.
     await Promise.all(processes.map((process) => process.kill()));
+    if (player.worstLagMs > MAX_LAG_MS) {
+      throw new Error(
+        `the benchmark itself fell ${player.worstLagMs} ms behind; use an idle machine or lower --parallel`,
+      );
+    }
     const notified = listNotified(infrastructure.zones, startedAt.getTime());
     return { startedAt, alerts, notified, endedAtMs: RUN_MS, logs: processes.map(({ output }) => output) };
   } finally {
@@ -64,6 +72,9 @@ function listNotified(zones: readonly Zone[], startedAtMs: number): NotifiedAler
 
 /** The source of a run's alerts, which starts and ends them at their planned times. */
 class AlertPlayer {
+  /** The longest time by which a step missed its planned time. */
+  worstLagMs = 0;
+
   constructor(
     private readonly startedAtMs: number,
     private readonly exporter: Exporter,
@@ -115,7 +126,9 @@ class AlertPlayer {
     }
   }
 
-  private waitUntil(atMs: number): Promise<void> {
-    return sleep(Math.max(0, this.startedAtMs + atMs - Date.now()));
+  private async waitUntil(atMs: number): Promise<void> {
+    const plannedAtMs = this.startedAtMs + atMs;
+    await sleep(Math.max(0, plannedAtMs - Date.now()));
+    this.worstLagMs = Math.max(this.worstLagMs, Date.now() - plannedAtMs);
   }
 }
