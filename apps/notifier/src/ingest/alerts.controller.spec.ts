@@ -40,6 +40,29 @@ describe('POST /alerts', () => {
     expect((await answer).status).toBe(200);
   });
 
+  describe('with a body of several megabytes', () => {
+    const annotations = { text: 'x'.repeat(100_000) };
+    const alerts = Array.from({ length: 20 }, (_, at) => ({ labels: { at: String(at) }, annotations }));
+
+    it('stores the valid alerts, and returns the errors of all pieces', async () => {
+      const answer = await api.post([{ labels: {} }, ...alerts, { labels: { a: 'x'.repeat(1 << 20) } }]);
+      expect(answer.text).toBe('"at least one label pair required\\nalert 21 is longer than 1 MiB"\n');
+      expect(api.alertStore.stored.size).toBe(20);
+    });
+
+    it('passes on the later alerts after the store has failed, and reports the failure', async () => {
+      let commits = 0;
+      api.alertStore.beforeCommit = () => (commits++ === 0 ? Promise.reject(new Error('failed')) : Promise.resolve());
+      expect((await api.post(alerts)).status).toBe(500);
+      expect([...api.alertStore.stored.values()].at(-1)?.labels).toEqual({ at: '19' });
+    });
+
+    it('stores nothing if the last alert is malformed', async () => {
+      expect(await api.post([...alerts, {}])).toMatchObject({ status: 422, text: expect.stringMatching('20.labels') });
+      expect(api.alertStore.stored.size).toBe(0);
+    });
+  });
+
   it('stores the valid alerts and returns the errors of the others', async () => {
     const answer = await api.post([{ labels: {} }, { labels: { alertname: 'A' } }, { labels: { '': 'x' } }]);
     expect(answer).toEqual({

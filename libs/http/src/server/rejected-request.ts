@@ -1,4 +1,4 @@
-import { type JsonBody, MAX_UNCHECKED_BYTES, parseJsonBody } from './json-body';
+import { type JsonListBody, MAX_UNCHECKED_BYTES, parseJsonBody } from './json-body';
 
 /** A request that the server rejected with a status from 400 to 499. */
 interface RejectedRequest {
@@ -32,12 +32,13 @@ export function getClientAddress({ socket }: { socket: { remoteAddress?: string 
 
 /**
  * Returns the JSON value of a request body, given either as a `JsonBody` or as raw bytes. Returns undefined if the body
- * is empty, isn't JSON, or is too large to parse quickly.
+ * is empty, isn't JSON, or is too large to parse quickly. Of a list in pieces, it returns only the first piece.
  */
 export function readJsonValue(body: unknown): unknown {
   if (body instanceof Uint8Array) {
     return body.length > MAX_UNCHECKED_BYTES ? undefined : readJsonValue(parseJsonBody(new TextDecoder().decode(body)));
   }
-  const parsed = body as JsonBody | null | undefined;
+  const parsed = body as JsonListBody | null | undefined;
+  if (parsed?.kind === 'pieces') return readJsonValue(parsed.pieces[0]?.parse());
   return parsed?.kind === 'value' ? parsed.value : undefined;
 }
