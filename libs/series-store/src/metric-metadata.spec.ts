@@ -10,9 +10,9 @@ describe('MetricMetadata', () => {
     expect(metadata.entries.get('a')?.map(({ help }) => help)).toEqual('2 3 4 5 6 7 8 9 10 11'.split(' '));
   });
 
-  it('forgets the names that were added first if there are too many', () => {
-    const metadata = new MetricMetadata(2);
-    for (const name of ['a', 'b', 'a', 'c']) metadata.add(name, entry(name));
+  it('forgets the names that were added first if they take too many bytes', () => {
+    const metadata = new MetricMetadata(8_000);
+    for (const name of ['a', 'b', 'a', 'c']) metadata.add(name, entry(name.repeat(3_000)));
     expect([...metadata.entries.keys()]).toEqual(['b', 'c']);
   });
 });

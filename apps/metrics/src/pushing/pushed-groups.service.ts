@@ -2,12 +2,14 @@ import { Injectable } from '@nestjs/common';
 import { type Log, createFailureLog, describeError } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
+import { hasPassed } from '@tocsin/common/time/set-back';
 import { runToCompletion, runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { MetricMetadata } from '@tocsin/series-store/metric-metadata';
 import type { SeriesSink } from '@tocsin/series-store/series-sink';
 import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
 import { MetricIndex } from './metric-index';
+import { PushBudget } from './push-budget';
 import {
   getGroupExpiryMs,
   groupId,
@@ -30,6 +32,8 @@ interface PushedGroupsOptions {
   readonly intervalMs: number;
   /** How long groups are kept after their last push. Defaults to 0, which means forever. */
   readonly retentionMs?: number;
+  /** The heap that all groups together may take. Defaults to no limit. */
+  readonly maxBytes?: number;
   /** Returns the label value length limit; see `checkLabelLimits`. */
   readonly valueLimit?: () => number;
 }
@@ -39,11 +43,12 @@ interface PushedGroupsOptions {
  *
  * - `inconsistent`: the metrics conflict with each other or with other groups.
  * - `series_limit`: the store has no room for the new series; existing series got their new values.
+ * - `memory_limit`: the group doesn't fit into the memory for pushed groups, and keeps its old values.
  * - `not_stored`: the change may be lost on a restart, or had no effect at all.
  */
 export type PushOutcome =
   | { readonly kind: 'accepted' | 'series_limit' }
-  | { readonly kind: 'inconsistent' | 'not_stored'; readonly reason: string };
+  | { readonly kind: 'inconsistent' | 'memory_limit' | 'not_stored'; readonly reason: string };
 
 /** The next state of a group (undefined to delete it), and the outcome to report for it. */
 interface Change extends KnownPushedGroup {
@@ -62,6 +67,8 @@ const FOLLOW_MS = 1_000;
 /** How many times to try a change that conflicts with other instances' changes to the same group. */
 const MAX_ATTEMPTS = 100;
 
+const SHORTAGE_LOG_MS = 5 * 60_000;
+
 const ACCEPTED: PushOutcome = { kind: 'accepted' };
 const FULL: PushOutcome = { kind: 'series_limit' };
 const REMOVED: Change = { group: undefined, metrics: [], outcome: ACCEPTED };
@@ -71,6 +78,7 @@ const REMOVED: Change = { group: undefined, metrics: [], outcome: ACCEPTED };
 export class PushedGroupsService {
   private readonly known = new Map<string, Known>();
   private readonly index = new MetricIndex();
+  private readonly budget: PushBudget;
   private readonly writer: GroupWriter;
   /** The last queued change of each group that has changes in progress. */
   private readonly turns = new Map<string, Promise<unknown>>();
@@ -80,6 +88,7 @@ export class PushedGroupsService {
   private readonly failure;
   private readonly writes: PeriodicTask;
   private readonly reads: PeriodicTask;
+  private shortageLoggedAtMs = -Infinity;
   private position: number | null = null;
 
   constructor(
@@ -91,6 +100,7 @@ export class PushedGroupsService {
     private readonly clock: Clock,
     private readonly log: Log,
   ) {
+    this.budget = new PushBudget(options.maxBytes ?? Infinity);
     this.writer = new GroupWriter(sink, log);
     this.unreadable = new UnreadableRows(log);
     this.failure = createFailureLog(log);
@@ -127,21 +137,42 @@ export class PushedGroupsService {
     await Promise.allSettled(this.turns.values());
   }
 
-  push(push: Push): Promise<PushOutcome> {
+  async push(push: Push): Promise<PushOutcome> {
     const nowMs = this.clock.nowMs();
-    return this.change(groupId(push.labels), (known) => runInSlices(this.checked(push, known?.group, nowMs)));
+    const id = groupId(push.labels);
+    const outcome = await this.change(id, (known) => runInSlices(this.checked(id, push, known?.group, nowMs)));
+    // Undo the reservation, in case the group wasn't stored.
+    if (outcome.kind !== 'accepted') this.budget.set(id, this.known.get(id)?.group);
+    return outcome;
   }
 
-  private *checked(push: Push, before: PushedGroup | undefined, nowMs: number): Sliced<Change> {
+  /** Checks a push, and reserves its memory right away, so that concurrent pushes can't exceed the budget together. */
+  private *checked(id: string, push: Push, before: PushedGroup | undefined, nowMs: number): Sliced<Change> {
     const group = applyPush(before, push, nowMs);
     const tooLarge = yield* checkGroupSize(group, this.options.valueLimit?.() ?? 0);
-    const metrics = tooLarge === null ? yield* listGroupMetrics(group) : [];
-    const reason = tooLarge ?? (yield* this.index.findConflict(before, group, metrics));
-    if (reason === null) return { group, metrics, outcome: ACCEPTED };
-    // Don't create a group just to record the rejection: its grouping labels may be what is too long.
-    if (tooLarge !== null && before === undefined) return { ...REMOVED, outcome: { kind: 'inconsistent', reason } };
+    let outcome: PushOutcome;
+    if (tooLarge === null && this.budget.tryReserve(id, group)) {
+      const metrics = yield* listGroupMetrics(group);
+      const reason = yield* this.index.findConflict(before, group, metrics);
+      if (reason === null) return { group, metrics, outcome: ACCEPTED };
+      outcome = { kind: 'inconsistent', reason };
+    } else {
+      outcome = tooLarge === null ? this.reportShortage(nowMs) : { kind: 'inconsistent', reason: tooLarge };
+      // Don't create a group just to record the rejection, because even an empty one may exceed the limit.
+      if (before === undefined) return { ...REMOVED, outcome };
+    }
     const rejected = applyRejectedPush(before, push, nowMs);
-    return { group: rejected, metrics: yield* listGroupMetrics(rejected), outcome: { kind: 'inconsistent', reason } };
+    return { group: rejected, metrics: yield* listGroupMetrics(rejected), outcome };
+  }
+
+  /** Returns the outcome of a push that doesn't fit. Also logs it now and then, because scripts often ignore responses. */
+  private reportShortage(nowMs: number): PushOutcome {
+    const reason = this.budget.describeShortage();
+    if (hasPassed(SHORTAGE_LOG_MS, this.shortageLoggedAtMs, nowMs)) {
+      this.shortageLoggedAtMs = nowMs;
+      this.log.error('Pushed metrics have used up their memory; pushes are rejected', { reason });
+    }
+    return { kind: 'memory_limit', reason };
   }
 
   /** Removes a group. It need not exist. */
@@ -230,6 +261,7 @@ export class PushedGroupsService {
     else this.known.delete(id);
     this.writer.replace(before?.series, after?.series, this.clock.nowMs());
     this.index.replace(before, after);
+    this.budget.set(id, after?.group);
     this.watchEnd(id);
     for (const family of after?.group?.families.values() ?? []) {
       this.metadata.add(family.name, toMetadataEntry(family));

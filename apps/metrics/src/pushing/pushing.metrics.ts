@@ -2,7 +2,7 @@ import { counter, gauge } from '@tocsin/common/metrics/metric-definition';
 import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
 import type { PushedGroupsService } from './pushed-groups.service';
 
-const PUSH_RESULTS = ['accepted', 'invalid', 'inconsistent', 'series_limit', 'not_stored'] as const;
+const PUSH_RESULTS = ['accepted', 'invalid', 'inconsistent', 'series_limit', 'memory_limit', 'not_stored'] as const;
 type PushResult = (typeof PUSH_RESULTS)[number];
 
 export const pushingMetrics = {

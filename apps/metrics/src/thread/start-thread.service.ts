@@ -51,6 +51,9 @@ const PUSHED_INTERVAL_MS = 15_000;
  */
 const HEAP_BYTES_PER_RESULT_SERIES = 4_096;
 
+/** The shares of the heap for what the thread keeps. The rest is for requests, queries, and garbage. */
+const HEAP_SHARES = { labels: 1 / 4, pushedGroups: 1 / 3, metadata: 1 / 32 };
+
 /** Opens the store and starts everything that fills it. Throws if the configuration is invalid. */
 export async function startThread({ configText, ...options }: ThreadData, log: Log, callMain: CallMain) {
   const first = await load(options.configFile, configText);
@@ -59,7 +62,7 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
   // Create the directory first, with mode 0700. If it were created as a subdirectory's parent, the umask would decide.
   makeDirectory(options.directory);
   const registry = new MetricsRegistry(false);
-  const metadata = new MetricMetadata();
+  const metadata = new MetricMetadata(readHeapLimitBytes() * HEAP_SHARES.metadata);
   const state = await DiskStore.open(join(options.directory, 'state'), log);
   const shared = await openSharedState(options, state, machineClock, log);
   const { clock } = shared;
@@ -99,7 +102,12 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
   const runner = new QueryRunner(clock, options.queries, () => store.source.isComplete);
   registerQueryingMetrics(registry, runner);
 
-  const pushOptions = { intervalMs: PUSHED_INTERVAL_MS, retentionMs: options.pushedRetentionMs, valueLimit };
+  const pushOptions = {
+    intervalMs: PUSHED_INTERVAL_MS,
+    retentionMs: options.pushedRetentionMs,
+    maxBytes: readHeapLimitBytes() * HEAP_SHARES.pushedGroups,
+    valueLimit,
+  };
   const pushing = new PushedGroupsService(pushOptions, shared.pushedGroups, store, metadata, clock, log);
   await pushing.start();
   const pushMetrics = new PushingMetrics(registry, pushing);
@@ -182,7 +190,7 @@ function openStore(
 ): Promise<SeriesStore> {
   // Label strings live on the JavaScript heap, which may be far smaller than the memory limit. Pushed groups and
   // queries also copy them.
-  const maxTextBytes = Math.min(maxMemoryBytes / 2, readHeapLimitBytes() / 4);
+  const maxTextBytes = Math.min(maxMemoryBytes / 2, readHeapLimitBytes() * HEAP_SHARES.labels);
   const limits = { lateMs, maxSeries, maxBytes: maxMemoryBytes, maxTextBytes };
   return openSeriesStore({ directory: join(directory, 'series'), windowMs: retentionMs, limits, clock, log, metrics });
 }

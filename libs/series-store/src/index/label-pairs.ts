@@ -1,3 +1,8 @@
+import { estimateTextBytes } from '@tocsin/common/text';
+
+/** The bytes of a label name's entry, most of which its `Map` takes. */
+const NAME_BYTES = 280;
+
 /** A label name, with all values that it has in the index. */
 export interface LabelName {
   readonly name: string;
@@ -56,7 +61,10 @@ export class LabelPairs {
   remove(pair: number): void {
     const { name, pairs } = this.nameByPair[pair]!;
     pairs.delete(this.values[pair]!);
-    if (pairs.size === 0) this.byName.delete(name);
+    if (pairs.size === 0) {
+      this.byName.delete(name);
+      this.bytes -= NAME_BYTES;
+    }
     this.bytes -= estimateBytes(name, this.values[pair]!);
     this.values[pair] = '';
     this.removed.push(pair);
@@ -79,13 +87,14 @@ export class LabelPairs {
   private addName(name: string): LabelName {
     const entry = { name, pairs: new Map<string, number>() };
     this.byName.set(name, entry);
+    this.bytes += NAME_BYTES;
     return entry;
   }
 }
 
 /** Estimates the memory used by a label pair, including the overhead of its lookup entries. */
 function estimateBytes(name: string, value: string): number {
-  return name.length + value.length + 64;
+  return estimateTextBytes(name) + estimateTextBytes(value) + 64;
 }
 
 /** Returns a copy of a string. A substring keeps its whole parent alive, such as a scrape response; a copy does not. */

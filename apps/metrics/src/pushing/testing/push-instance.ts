@@ -23,6 +23,7 @@ interface PushInstanceOptions {
   readonly clock: Clock;
   readonly isWipeAllowed: boolean;
   readonly retentionMs: number;
+  readonly maxBytes: number;
 }
 
 /** The push API of one instance, with its series in memory. */
@@ -39,9 +40,10 @@ export class PushInstance {
     clock = new FakeClock(0),
     isWipeAllowed = true,
     retentionMs = 0,
+    maxBytes = Infinity,
   }: Partial<PushInstanceOptions> = {}) {
     this.sink = sink;
-    const options = { intervalMs: INTERVAL_MS, retentionMs };
+    const options = { intervalMs: INTERVAL_MS, retentionMs, maxBytes };
     this.service = new PushedGroupsService(options, store, sink, this.metadata, clock, nullLog);
     const metrics = new PushingMetrics(this.registry, this.service);
     const status = { startedAtMs: 0, build: { version: '1' } };
