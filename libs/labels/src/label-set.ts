@@ -137,3 +137,10 @@ const classicMetricName = /^[a-zA-Z_:][a-zA-Z0-9_:]*$/;
 export function isValidMetricName(name: string, mode: LabelNameMode): boolean {
   return mode === 'classic' ? classicMetricName.test(name) : name.isWellFormed();
 }
+
+/** Returns the total length of all names and values, in UTF-16 units. */
+export function measureLabels(labels: Labels): number {
+  let length = 0;
+  for (const name in labels) length += name.length + labels[name]!.length;
+  return length;
+}

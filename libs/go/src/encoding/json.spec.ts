@@ -2,6 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { encodeJson, omitEmpty, encodeStringMap } from './json';
 
 describe('encodeJson', () => {
+  it('escapes a long text like a short one', () => {
+    const text = 'a<>&\u2028\u2029ü😀\ud800"\\ud800';
+    expect(encodeJson(text.repeat(2_000))).toBe(`"${encodeJson(text).slice(1, -2).repeat(2_000)}"\n`);
+  });
+
   it.each<[what: string, value: unknown, json: string]>([
     [
       'keeps the order of an object and leaves out undefined members',

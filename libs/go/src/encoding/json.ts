@@ -36,15 +36,45 @@ export function formatOptionalMember(name: string, value: unknown): string {
 
 /** Adds Go's escapes to the output of `JSON.stringify`. Replaces unpaired surrogates by `invalid`. */
 export function escapeJson(json: string, invalid = '\ufffd'): string {
-  const escaped = special.test(json) ? json.replace(specials, escapeChar) : json;
-  if (!escaped.includes('\\ud')) return escaped;
-  return escaped.replace(escapes, (escape, surrogate?: string) => (surrogate === undefined ? escape : invalid));
+  if (!special.test(json)) return replaceSurrogates(json, invalid);
+  if (json.length > MAX_REPLACED_LENGTH) return escapeJsonToBytes(json, invalid).toString();
+  return replaceSurrogates(json.replace(specials, escapeChar), invalid);
+}
+
+/** Longer texts are escaped as bytes, because `replace` takes many times their size if most characters match. */
+const MAX_REPLACED_LENGTH = 16 * 1024;
+
+/** Returns the UTF-8 of what `escapeJson` returns. The result can be six times as long, and is outside the heap. */
+export function escapeJsonToBytes(json: string, invalid = '\ufffd'): Buffer {
+  const wellFormed = replaceSurrogates(json, invalid);
+  if (!special.test(wellFormed)) return Buffer.from(wellFormed);
+  const plain = Buffer.from(wellFormed.replace(/\u2028/g, '\\u2028').replace(/\u2029/g, '\\u2029'));
+  let length = 0;
+  for (let at = 0; at < plain.length; at++) length += escapesByByte[plain[at]!]?.length ?? 1;
+  const escaped = Buffer.alloc(length);
+  let end = 0;
+  for (let at = 0; at < plain.length; at++) {
+    const escape = escapesByByte[plain[at]!];
+    if (escape === undefined) escaped[end++] = plain[at]!;
+    else for (let index = 0; index < escape.length; index++) escaped[end++] = escape.charCodeAt(index);
+  }
+  return escaped;
+}
+
+function replaceSurrogates(json: string, invalid: string): string {
+  if (!json.includes('\\ud')) return json;
+  return json.replace(escapes, (escape, surrogate?: string) => (surrogate === undefined ? escape : invalid));
 }
 
 const special = /[<>&\u2028\u2029]/;
 const specials = /[<>&\u2028\u2029]/g;
 /** Matches every escape, so that an escaped backslash followed by `ud800` is not taken for a surrogate. */
 const escapes = /\\(?:u(d[89a-f][0-9a-f]{2})|.)/g;
+
+const escapesByByte = Array.from({ length: 256 }, (_, byte) => {
+  const char = String.fromCharCode(byte);
+  return special.test(char) ? escapeChar(char) : undefined;
+});
 
 function escapeChar(char: string): string {
   return `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`;

@@ -8,11 +8,17 @@ import { CredentialError } from './http-credentials.client';
 import { getHeader, type HttpFailure, type HttpResult, type HttpStream } from './http-result';
 import { wasIdle } from './undici.client';
 
+/** A large request body, which needn't be in memory as a whole. */
+export interface ChunkedBody {
+  readonly totalBytes: number;
+  /** Returns the same chunks at every call, because a redirect sends the body again. */
+  readChunks(): Iterable<Uint8Array>;
+}
+
 /** The content and options of an outgoing request. */
 export interface HttpRequest {
   readonly headers?: TextMap | undefined;
-  /** A list of chunks is sent as one body, which saves copying a large one. */
-  readonly body?: string | Uint8Array | readonly Uint8Array[] | undefined;
+  readonly body?: string | Uint8Array | ChunkedBody | undefined;
   readonly signal?: AbortSignal | undefined;
   /** Unix socket to connect to, instead of the host of the URL or a proxy. Default: none. */
   readonly socketPath?: string | undefined;

@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { describeIntegration } from '@tocsin/api/timeline';
 import { Log } from '@tocsin/common/log/log';
+import { truncateRunes } from '@tocsin/common/text';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import type { ValueMap } from '@tocsin/go/maps';
 import { type FailedOutcome, isShortRateLimit } from '../../storage/notifications/delivery';
@@ -27,6 +28,8 @@ export interface Delivery<Listed extends AlertReference = AlertReference> {
   /** The previous notification that this integration delivered for the group, or null if there is none. */
   readonly previous: DeliveredNotification | null;
 }
+
+const MAX_LOGGED_KEY_LENGTH = 2_000;
 
 const REDIRECT_WARNING_INTERVAL_MS = 3_600_000;
 
@@ -200,5 +203,9 @@ function isNew(reasons: Map<string, string>, { key }: Pick<Integration, 'key'>, 
 }
 
 function toLogFields({ integration, pending }: Delivery, attempts: number): ValueMap {
-  return { integration: integration.key, groupKey: pending.group.groupKey, attempts };
+  return {
+    integration: integration.key,
+    groupKey: truncateRunes(pending.group.groupKey, MAX_LOGGED_KEY_LENGTH),
+    attempts,
+  };
 }

@@ -1,9 +1,35 @@
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { pause } from '@tocsin/common/time/slices';
 import { describe, expect, it } from 'vitest';
-import { LargeDeliveries } from './large-deliveries.service';
+import { aNotifiedAlert } from '../../storage/notifications/integration.contract';
+import { isLargeNotification, LargeDeliveries } from './large-deliveries.service';
+
+describe('isLargeNotification', () => {
+  it.each([
+    [10_000, 2_000, false],
+    [10_001, 0, true],
+    [1, 100_000, false],
+    [2, 100_000, true],
+  ])('judges %i alerts of %i characters', (count, length, expected) => {
+    const alert = aNotifiedAlert({ annotations: { text: 'x'.repeat(length) } });
+    const stored = { ...alert, resolution: undefined, timeout: false, updatedAtMs: 0, settledIn: [] };
+    expect(
+      isLargeNotification(
+        Array.from({ length: count }, () => alert),
+        { get: () => stored },
+      ),
+    ).toBe(expected);
+  });
+});
 
 describe('LargeDeliveries', () => {
+  it('runs two deliveries at a time for each integration', () => {
+    const deliveries = new LargeDeliveries(new FakeClock(0));
+    expect(['a', 'a', 'a', 'b'].map((key) => deliveries.tryEnter(key))).toEqual([true, true, false, true]);
+    deliveries.leave('a');
+    expect(deliveries.tryEnter('a')).toBe(true);
+  });
+
   it('starts the first delivery right away, and the next one after a gap that follows the rendering', async () => {
     const clock = new FakeClock(0);
     const deliveries = new LargeDeliveries(clock);

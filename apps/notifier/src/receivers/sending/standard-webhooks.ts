@@ -20,7 +20,7 @@ export function isSigningSecret(text: string): boolean {
 /** Builds the headers of a signed message. They have one signature for each secret, so that a secret can be rotated. */
 export function* signMessage(
   id: string,
-  chunks: readonly (string | Uint8Array)[],
+  chunks: Iterable<string | Uint8Array>,
   secrets: readonly string[],
   nowMs: number,
 ): Sliced<Record<string, string>> {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { aNotification, aNotifiedAlert } from '../../storage/notifications/integration.contract';
-import { buildSubject } from './fallback-message';
+import { buildFallbackMessage, buildSubject } from './fallback-message';
 import { NotificationFacts } from './notification-facts';
 
 const named = (...names: string[]) =>
@@ -18,5 +18,23 @@ describe('buildSubject', () => {
     ['[RESOLVED] DiskFull', [aNotifiedAlert({ endsAtMs: 1 })], {}],
   ])('names the problem: %s', (subject, alerts, groupLabels: Record<string, string>) => {
     expect(buildSubject(new NotificationFacts(aNotification({ alerts, groupLabels }), 'team', ''))).toBe(subject);
+  });
+});
+
+describe('buildFallbackMessage', () => {
+  const long = 'x'.repeat(100_000);
+  const many = Object.fromEntries(Array.from({ length: 999 }, (_, at) => [`a${at}`, 'x'.repeat(100)]));
+
+  it.each([
+    ['a long value', { long }],
+    ['a long name', { [long]: 'x' }],
+    ['many pairs', many],
+  ])('stays small with %s everywhere, and keeps the name and status of an alert', (_, pairs) => {
+    const labels = { ...pairs, alertname: 'DiskFull' };
+    const alert = aNotifiedAlert({ labels, annotations: { ...pairs, tocsin_no_data: long }, endsAtMs: 1 });
+    const facts = new NotificationFacts(aNotification({ alerts: [alert], groupLabels: labels }), 'team', '');
+    const { subject, body } = buildFallbackMessage(facts, long);
+    expect(subject.length + body.length).toBeLessThan(10_000);
+    expect(body).toMatch(/^unknown .*alertname="DiskFull"/);
   });
 });

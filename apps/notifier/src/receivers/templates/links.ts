@@ -1,4 +1,5 @@
 import { quoteMeta } from '@tocsin/go/text/quote';
+import { measureLabels } from '@tocsin/labels/label-set';
 import { formatLabelMatchers } from '@tocsin/labels/matchers/matcher';
 import type { NotificationFacts } from './notification-facts';
 
@@ -9,6 +10,9 @@ interface GroupLinks {
   /** Opens the group's alerts, or its past alerts once all have resolved. A single alert opens with its details. */
   readonly group: string;
 }
+
+/** With longer group labels, a link has no filter. No receiver would show such a link in full. */
+const MAX_FILTER_LENGTH = 8_000;
 
 /** Builds the web UI links for a notification's receiver and alert group. */
 export function buildGroupLinks({
@@ -22,7 +26,8 @@ export function buildGroupLinks({
   }
   // As in Alertmanager's links, the receiver is a regular expression.
   const alerts = `${externalUrl}/#/alerts?receiver=${urlPart(quoteMeta(groupReceiver))}`;
-  const filter = formatLabelMatchers(notification.groupLabels);
+  const { groupLabels } = notification;
+  const filter = measureLabels(groupLabels) > MAX_FILTER_LENGTH ? '' : formatLabelMatchers(groupLabels);
   const [first] = notification.alerts;
   const only = first !== undefined && notification.alerts.length === 1 ? `&alert=${first.fingerprint}` : '';
   return { alerts, group: `${alerts}${filter === '' ? '' : `&filter=${urlPart(filter)}`}${only}` };

@@ -20,6 +20,13 @@ const GROUP_BYTES = 2_000;
 const GROUP_BYTES_PER_INTEGRATION = 3_000;
 
 /**
+ * A flush copies a group's labels and key several times for each integration, into stored records and timeline events.
+ * The heap outside the budget covers that only for labels of an ordinary size, so any excess counts this many times more.
+ */
+const EXCESS_COPIES = 8;
+const ORDINARY_GROUP_LABEL_BYTES = 4_096;
+
+/**
  * How many integrations can encode an alert at the same time in the heap outside the budget. For each further set of
  * this many integrations, the alert counts once more.
  */
@@ -41,7 +48,9 @@ export function countAlertCopies(integrations: number): number {
 
 /** Returns the estimated bytes of a group without its alerts. Each notification has the group's labels and key. */
 export function estimateGroupBytes(groupLabels: Labels, integrations: number): number {
-  return GROUP_BYTES + integrations * (GROUP_BYTES_PER_INTEGRATION + 2 * estimateBytes(groupLabels));
+  const labelBytes = estimateBytes(groupLabels);
+  const excessBytes = Math.max(0, labelBytes - ORDINARY_GROUP_LABEL_BYTES);
+  return GROUP_BYTES + integrations * (GROUP_BYTES_PER_INTEGRATION + 2 * labelBytes + EXCESS_COPIES * excessBytes);
 }
 
 function estimateBytes(labels: Labels): number {

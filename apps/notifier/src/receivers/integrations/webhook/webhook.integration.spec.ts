@@ -65,6 +65,32 @@ describe('sending to webhook', () => {
     expect(peer.only.headers['content-length']).toBe(String(Buffer.byteLength(expected)));
   });
 
+  it('keeps a small fallback message complete', async () => {
+    const annotations = { text: 'x'.repeat(5_000) };
+    const alerts = Array.from({ length: 50 }, () => aNotifiedAlert({ annotations }));
+    await builtIntegration('webhook', { url: peer.origin() }).notify(
+      aNotification({ alerts, useFallback: true }),
+      signal,
+    );
+    expect(JSON.parse(peer.only.body)).toMatchObject({
+      alerts: alerts.map(() => ({ annotations })),
+      truncatedAlerts: 0,
+    });
+  });
+
+  it('shortens a large fallback message, and lists its firing alerts first', async () => {
+    const text = 'x'.repeat(500_000);
+    const labels = { alertname: 'Long', text };
+    const ended = Array.from({ length: 30 }, () => aNotifiedAlert({ labels, generatorURL: text, endsAtMs: 1 }));
+    const alerts = [...ended, aNotifiedAlert({ labels, annotations: { text } })];
+    const notification = aNotification({ alerts, groupLabels: labels, groupKey: text, useFallback: true });
+    await builtIntegration('webhook', { url: peer.origin() }).notify(notification, signal);
+    expect(peer.only.body.length).toBeLessThan(150_000);
+    const body: unknown = JSON.parse(peer.only.body);
+    expect(body).toMatchObject({ status: 'firing', truncatedAlerts: 11, commonLabels: { alertname: 'Long' } });
+    expect(body).toHaveProperty('alerts.0.status', 'firing');
+  });
+
   it('accepts a success whose response body is incomplete', async () => {
     const other = await HttpPeer.start((_, response) =>
       response.writeHead(200).write('x', () => response.socket?.destroy()),

@@ -98,6 +98,7 @@ function shown(value: unknown): string {
 }
 
 function truncated(text: string, length: number): string {
-  const runes = [...text];
+  // A code point has at most two units, so the rest of a long text needn't be split.
+  const runes = [...text.slice(0, 2 * Math.max(0, length) + 1)];
   return runes.length <= length ? text : `${runes.slice(0, Math.max(0, length - 1)).join('')}…`;
 }
