@@ -53,6 +53,7 @@ export class AttemptDeliveryService {
     };
     const notification = builder.build(claimed, delivery, alerts);
     if (this.wasInterrupted(claim, pending, startMs)) report.interrupted(delivery, 'sent again', startMs);
+    if (notification.useFallback) report.unfinished(delivery, claim.unfinished, startMs);
     const call = 'join' in admitted ? await admitted.join({ delivery, notification }) : undefined;
     // The phone has rung too recently, or another notifier is to call it, so the page keeps its place in the queue.
     if (call === null) return outcomes.release(claim, claim.dueMs);

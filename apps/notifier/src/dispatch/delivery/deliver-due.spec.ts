@@ -242,6 +242,19 @@ describe('DeliverDueService', () => {
     ]);
   });
 
+  it.each([
+    ['sends the fallback message after its deadline', false, [false, false, false, true]],
+    ['does not send a late notification that is no longer true', true, [false, false]],
+  ])('%s, if attempts do not finish', async (_, isResolved, expected) => {
+    begin({ retryForMs: 7_000 });
+    fixture.answer = async ({ useFallback }) => (useFallback ? DELIVERED : Promise.reject(new Error('crash')));
+    await fixture.fire('a');
+    await fixture.clock.advance(2_000);
+    if (isResolved) await fixture.resolve('a');
+    await fixture.clock.advance(30_000);
+    expect(fixture.attempts.map(({ notification }) => notification.useFallback ?? false)).toEqual(expected);
+  });
+
   it('does not send the fallback message because other deliveries blocked the process', async () => {
     begin();
     fixture.answer = async () => {

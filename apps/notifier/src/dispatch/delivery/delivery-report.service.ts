@@ -4,6 +4,7 @@ import { Log } from '@tocsin/common/log/log';
 import { truncateRunes } from '@tocsin/common/text';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import type { ValueMap } from '@tocsin/go/maps';
+import { UNFINISHED_REASON } from '../../receivers/templates/fallback-message';
 import { type FailedOutcome, isShortRateLimit } from '../../storage/notifications/delivery';
 import type { FailureReason } from '../../storage/notifications/failure-reason';
 import type { Integration } from '../../storage/notifications/integration';
@@ -72,7 +73,7 @@ export class DeliveryReportService {
       return;
     }
     this.metrics.all.fallbackMessages.inc({ integration: integration.kind });
-    if (isNew(this.templateErrors, integration, fallbackReason)) {
+    if (fallbackReason !== UNFINISHED_REASON && isNew(this.templateErrors, integration, fallbackReason)) {
       this.log.error('Template failed, fallback message sent', {
         ...toLogFields(delivery, attempts),
         err: fallbackReason,
@@ -136,6 +137,16 @@ export class DeliveryReportService {
       `notification to ${describeIntegration(integration.key)} interrupted (${pending.reason}): the notifier stopped before its outcome was known. ` +
       `It is sent again${next === 'sent again' ? '' : ' if it is still due'}`;
     this.record(delivery, nowMs, 'attempt', message, { interrupted: true });
+  }
+
+  /** Reports that the fallback message is about to be sent, because the last `attempts` attempts didn't finish. */
+  unfinished(delivery: Delivery, attempts: number, nowMs: number): void {
+    this.log.warn(
+      'Notification did not finish in several attempts; sending the fallback message',
+      toLogFields(delivery, attempts),
+    );
+    const message = `notification to ${describeIntegration(delivery.integration.key)} did not finish in ${attempts} attempts; sending the fallback message`;
+    this.record(delivery, nowMs, 'system', message, { unfinishedAttempts: attempts });
   }
 
   /** Reports a notification that won't be retried. `delivery.pending` must already include the last attempt. */

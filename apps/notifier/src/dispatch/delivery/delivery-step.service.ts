@@ -12,6 +12,7 @@ import { type AdmittedDelivery, DeliveryGates } from './delivery-gates.service';
 import { DeliveryOutcomesService } from './delivery-outcomes.service';
 import type { CallSeat } from './phone-call.task';
 import { decideDeliveryStep } from './record-transitions';
+import { extendDeadline, isRepeatedlyUnfinished } from './unfinished-attempts';
 
 /** Decides whether a due notification is sent, left to another notifier, expired, or dropped, and acts on that. */
 @Injectable()
@@ -53,9 +54,11 @@ export class DeliveryStepService {
       }
     }
 
+    const pending =
+      expanded && isRepeatedlyUnfinished(claim) ? extendDeadline(expanded, alertStore.alerts, nowMs) : expanded;
     const fullAtMs = record.pending?.calledAtMs === undefined ? undefined : gates.state(claim.partition)?.fullAtMs;
     const step = decideDeliveryStep(
-      { ...record, pending: expanded },
+      { ...record, pending },
       integration,
       nowMs,
       this.startedAtMs,

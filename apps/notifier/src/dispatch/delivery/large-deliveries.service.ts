@@ -3,8 +3,10 @@ import { addCount } from '@tocsin/common/collections';
 import { Clock, sleep } from '@tocsin/common/time/clock';
 import { pause } from '@tocsin/common/time/slices';
 import { measureLabels } from '@tocsin/labels/label-set';
+import type { Claim } from '@tocsin/state/due-queue/due-queue';
 import type { AlertView } from '../../storage/alerts/alert-store';
 import type { AlertReference } from '../../storage/notifications/notification-record';
+import { isRepeatedlyUnfinished } from './unfinished-attempts';
 
 /** With more alerts than this, rendering a notification blocks the process noticeably. */
 const MAX_ORDINARY_ALERTS = 10_000;
@@ -51,14 +53,15 @@ export class LargeDeliveries {
   constructor(private readonly clock: Clock) {}
 
   /** Counts a delivery as running until `leave`. Returns false instead if its integration has no room for it. */
-  tryEnter(integrationKey: string): boolean {
-    if (this.runningByIntegration.get(integrationKey) === MAX_RUNNING) return false;
-    addCount(this.runningByIntegration, integrationKey);
+  tryEnter(claim: Claim): boolean {
+    const running = this.runningByIntegration.get(claim.partition) ?? 0;
+    if (running >= MAX_RUNNING && !isRepeatedlyUnfinished(claim)) return false;
+    addCount(this.runningByIntegration, claim.partition);
     return true;
   }
 
-  leave(integrationKey: string): void {
-    if (addCount(this.runningByIntegration, integrationKey, -1) === 0) this.runningByIntegration.delete(integrationKey);
+  leave({ partition }: Claim): void {
+    if (addCount(this.runningByIntegration, partition, -1) === 0) this.runningByIntegration.delete(partition);
   }
 
   /** Returns when to try again if `tryEnter` returned false, in epoch ms. */

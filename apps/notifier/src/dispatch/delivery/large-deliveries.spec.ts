@@ -23,11 +23,20 @@ describe('isLargeNotification', () => {
 });
 
 describe('LargeDeliveries', () => {
-  it('runs two deliveries at a time for each integration', () => {
+  it('runs two deliveries at a time for each integration, besides those that repeatedly did not finish', () => {
+    const aClaim = (partition: string, unfinished = 0) => ({
+      partition,
+      unfinished,
+      id: 'g',
+      token: 1,
+      revision: 1,
+      dueMs: 0,
+    });
     const deliveries = new LargeDeliveries(new FakeClock(0));
-    expect(['a', 'a', 'a', 'b'].map((key) => deliveries.tryEnter(key))).toEqual([true, true, false, true]);
-    deliveries.leave('a');
-    expect(deliveries.tryEnter('a')).toBe(true);
+    expect(['a', 'a', 'a', 'b'].map((key) => deliveries.tryEnter(aClaim(key)))).toEqual([true, true, false, true]);
+    deliveries.leave(aClaim('a'));
+    expect(deliveries.tryEnter(aClaim('a'))).toBe(true);
+    expect(deliveries.tryEnter(aClaim('a', 2))).toBe(true);
   });
 
   it('starts the first delivery right away, and the next one after a gap that follows the rendering', async () => {

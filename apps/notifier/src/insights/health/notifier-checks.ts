@@ -83,6 +83,8 @@ export interface DeliveryFacts {
   readonly failed: number;
   /** The integrations that have notifications waiting after a failed attempt, with the error of that attempt. */
   readonly retrying: readonly { readonly integration: string; readonly error: string }[];
+  /** The keys of the groups whose deliveries repeatedly didn't finish in the last hour, latest first. */
+  readonly unfinishedGroups: readonly string[];
   /** The phones for which a call is waiting because of their rate limit. */
   readonly waitingPhones: readonly string[];
   /** RFC 3339. Null if the history has no delivered notification. */
@@ -92,7 +94,7 @@ export interface DeliveryFacts {
 /** Checks that notifications arrive. `facts` is null if the state can't be read. */
 export function checkNotifications(facts: DeliveryFacts | null): CheckResult {
   if (facts === null) return toPendingResult('notifications', 'Unknown', ["The state can't be read"]);
-  const { failed, retrying, waitingPhones, deliveredAt } = facts;
+  const { failed, retrying, unfinishedGroups, waitingPhones, deliveredAt } = facts;
   const findings: Finding[] = [];
   if (failed > 0) {
     const detail = ['Tocsin has stopped retrying. Fix the receiver, and then retry or dismiss the notifications.'];
@@ -103,9 +105,15 @@ export function checkNotifications(facts: DeliveryFacts | null): CheckResult {
     const title = `Notifications to ${formatNames(retrying.map(({ integration }) => integration))} are delayed`;
     findings.push({ status: 'warning', title, detail: [`Tocsin is retrying after this error: ${first.error}`] });
   }
+  if (unfinishedGroups.length > 0) {
+    const title = `Notifications for ${formatNames(unfinishedGroups)} did not finish in several attempts`;
+    const detail = ['Tocsin switched to the fallback message. Check the log for crashes and for Redis errors.'];
+    findings.push({ status: 'warning', title, detail });
+  }
   const detail = deliveredAt === null ? ['None delivered recently'] : ['Last delivered ', { ago: deliveredAt }];
   if (failed > 0) return toResult('notifications', `${failed} failed`, detail, findings);
   if (first !== undefined) return toResult('notifications', 'Retrying', detail, findings);
+  if (unfinishedGroups.length > 0) return toResult('notifications', 'Fallback messages', detail, findings);
   if (waitingPhones.length > 0) {
     return toResult('notifications', 'A call is waiting', [
       `Waiting for the rate limit of ${formatNames(waitingPhones)}`,

@@ -1,7 +1,7 @@
 import { describeError } from '@tocsin/common/log/log';
 import { type Failure, toFailure } from '@tocsin/go/failure';
 import { escapeHtml } from '@tocsin/go/text/escape';
-import { buildFallbackMessage, type FallbackMessage } from './fallback-message';
+import { buildFallbackMessage, type FallbackMessage, UNFINISHED_REASON } from './fallback-message';
 import type { NotificationFacts } from './notification-facts';
 import { readYaml, renderValue } from './render-value';
 import { redactTemplateError } from './template-errors';
@@ -46,7 +46,7 @@ export function renderMessage<T>(
   };
   const fallBack = (reason: string): RenderResult<T> => makeWith(buildFallbackMessage(facts, reason), reason);
   if (builtIn !== null) return makeWith(builtIn, null);
-  if (facts.notification.useFallback) return fallBack('several attempts did not finish');
+  if (facts.notification.useFallback) return fallBack(UNFINISHED_REASON);
   const configured = makeWith(null, null);
   return configured.ok ? configured : fallBack(configured.error);
 }

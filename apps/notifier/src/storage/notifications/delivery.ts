@@ -26,7 +26,7 @@ export const DEFAULT_LIMITS: DeliveryLimits = {
 };
 
 /** Source: Alertmanager, `notify.MinTimeout`. */
-const MIN_RETRY_FOR_MS = 10_000;
+export const MIN_RETRY_FOR_MS = 10_000;
 
 /** The limits that one `delivery:` block sets. */
 export type DeliverySettings = { readonly [Limit in keyof DeliveryLimits]?: DeliveryLimits[Limit] };
