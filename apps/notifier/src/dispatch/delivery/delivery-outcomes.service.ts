@@ -75,8 +75,7 @@ export class DeliveryOutcomesService {
     const nowMs = clock.nowMs();
     const plan = retries.plan(claimed, pending, outcome, callRetryAtMs, nowMs);
     const { decision, next, retryAtMs, dueMs } = plan;
-    if (decision.kind === 'fail over') report.failedOver(delivery, outcome, nowMs);
-    else report.attemptFailed(delivery, decision.outcome, nowMs);
+    report.attemptFailed(delivery, decision.outcome, nowMs, decision.kind === 'fail over');
     // If a flush has replaced the notification in the meantime (`changed`), the new one is due now.
     const result = await this.recorder.writeWithRetries(claim, record, next, { unchanged: dueMs, changed: nowMs });
     if (result === 'written') {

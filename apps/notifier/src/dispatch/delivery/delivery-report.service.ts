@@ -85,34 +85,24 @@ export class DeliveryReportService {
     });
   }
 
-  attemptFailed(delivery: Delivery, outcome: FailedOutcome, nowMs: number): void {
+  /** Reports a failed request. `failsOver` says that another notifier is going to repeat it. */
+  attemptFailed(delivery: Delivery, outcome: FailedOutcome, nowMs: number, failsOver = false): void {
     const { integration, pending } = delivery;
     if (isShortRateLimit(outcome)) return this.askedToWait(delivery, outcome.message, nowMs);
     const attempts = pending.attempts + 1;
     if (outcome.reason === 'contextCanceled')
       return this.log.debug('Notify attempt interrupted', toLogFields(delivery, pending.attempts));
+    const usualMessage =
+      outcome.kind === 'rejected' ? 'Notify attempt failed, will not retry' : 'Notify attempt failed, will retry later';
     this.log[isNew(this.attemptFailures, integration, `${outcome.kind} ${outcome.reason}`) ? 'warn' : 'debug'](
-      outcome.kind === 'rejected' ? 'Notify attempt failed, will not retry' : 'Notify attempt failed, will retry later',
+      failsOver ? 'Notify attempt failed, another notifier will try' : usualMessage,
       { ...toLogFields(delivery, attempts), err: outcome.message },
     );
-    this.recordFailure(delivery, outcome, nowMs);
-  }
-
-  /** Reports a failed request that another notifier is going to repeat. */
-  failedOver(delivery: Delivery, outcome: FailedOutcome, nowMs: number): void {
-    const { integration, pending } = delivery;
-    const level = isNew(this.attemptFailures, integration, `${outcome.kind} ${outcome.reason}`) ? 'warn' : 'debug';
-    const fields = { ...toLogFields(delivery, pending.attempts + 1), err: outcome.message };
-    this.log[level]('Notify attempt failed, another notifier will try', fields);
-    this.recordFailure(delivery, outcome, nowMs);
-  }
-
-  /** Adds a failure to the timeline, unless the notification's previous request had the same error. */
-  private recordFailure(delivery: Delivery, outcome: FailedOutcome, nowMs: number): void {
-    const { integration, pending } = delivery;
-    if (pending.lastError === outcome.message) return;
+    // Notifiers that get different errors would otherwise add an event for each request.
+    const isClusterRetry = pending.failover !== undefined && pending.attempts > 0;
+    if (pending.lastError === outcome.message || isClusterRetry) return;
     const message = `attempt to notify ${describeIntegration(integration.key)} failed: ${outcome.message}`;
-    this.record(delivery, nowMs, 'attempt', message, { attempts: pending.attempts + 1, failure: outcome.reason });
+    this.record(delivery, nowMs, 'attempt', message, { attempts, failure: outcome.reason });
   }
 
   /** Reports that the receiver is rate limiting us, which doesn't count as a failure. */

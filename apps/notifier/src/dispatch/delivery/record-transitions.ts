@@ -243,12 +243,15 @@ export function applyFailure(
   return { next: { ...current, pending: { ...pending, deadlineMs: deadlineMs + waitMs } }, retryAtMs: nowMs + waitMs };
 }
 
+/** The time that a notifier has at least when it takes over, unless a new notification would have less. */
+const MIN_TAKEOVER_MS = 60_000;
+
 /**
  * Returns the record after a failed request that another notifier is going to repeat, and when it may do so. The
  * failure doesn't count as an attempt, and there is no backoff.
  *
- * `freshDeadlineMs` is the deadline of a notification that is decided now. It applies during the first attempt, so that
- * a notifier that hangs can't use up the time of the others.
+ * During the first attempt, the deadline moves if it is near, so that a notifier that hangs can't use up the time of
+ * the others. `freshDeadlineMs` is the deadline of a notification that is decided now.
  */
 export function applyFailover(
   record: NotificationRecord,
@@ -258,7 +261,8 @@ export function applyFailover(
   freshDeadlineMs: number,
 ): { next: NotificationRecord; retryAtMs: number } {
   const { attempts, queuedMs } = attempted;
-  const deadlineMs = attempts === 0 ? Math.max(attempted.deadlineMs, freshDeadlineMs) : attempted.deadlineMs;
+  const takeoverEndMs = attempts === 0 ? Math.min(nowMs + MIN_TAKEOVER_MS, freshDeadlineMs) : nowMs;
+  const deadlineMs = Math.max(attempted.deadlineMs, takeoverEndMs);
   const changes = { ...(queuedMs && { queuedMs }), deadlineMs, lastError: outcome.message };
   const pending = record.pending && { ...record.pending, ...changes };
   const next = { ...applyUnconfirmedAttempt(record, attempted, outcome, nowMs), pending };

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { Clock } from '@tocsin/common/time/clock';
 import type { LeasedClaim } from '@tocsin/state/due-queue/due-runner.task';
 import type { ExpandedNotification } from '../../storage/notifications/alert-references';
-import { type FailedOutcome, getDeliveryDeadlineMs } from '../../storage/notifications/delivery';
+import { type FailedOutcome, getDeliveryDeadlineMs, isShortRateLimit } from '../../storage/notifications/delivery';
 import { DeliveryQueue } from '../../storage/notifications/due-queues';
 import { isNotifiedAsFiring, type NotificationRecord } from '../../storage/notifications/notification-record';
 import { ActiveDispatch } from '../active-dispatch';
@@ -67,8 +67,9 @@ export class ScheduleRetryService {
     const noted = setFailover(record, pending, decision.failover);
     const groupIntervalMs = active.groups.group(claim.id)?.route.groupIntervalMs ?? 0;
     const freshDeadlineMs = getDeliveryDeadlineMs(nowMs, groupIntervalMs, integration.limits);
+    // A wait that the receiver asks for applies to every notifier, and never counts as an attempt.
     const { next, retryAtMs } =
-      decision.kind === 'fail over'
+      decision.kind === 'fail over' && !isShortRateLimit(outcome)
         ? applyFailover(noted, pending, outcome, nowMs, freshDeadlineMs)
         : applyFailure(noted, pending, decision.outcome, nowMs, jitter.next());
     const countAlerts = (alertname: string): number => active.groups.countAlerts(pending.group.receiver, alertname);

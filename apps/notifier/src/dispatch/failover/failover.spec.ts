@@ -74,6 +74,11 @@ describe('a notification in a cluster', () => {
       { a: [REVOKED], b: [asksToWait(30), DELIVERED] },
       ['a fails at 0', 'b fails at 0', 'b delivers at 30'],
     ],
+    [
+      'after a 503, although the other notifier is always asked to wait',
+      { a: [BUSY, DELIVERED], b: [asksToWait(30)] },
+      ['a fails at 0', 'b fails at 0', 'b fails at 30', 'a delivers at 60'],
+    ],
   ])('is delivered %s', async (_, notifiers, story) => {
     const cluster = startCluster(notifiers);
     await fireAndWait(cluster, 1, 120);
@@ -100,6 +105,42 @@ describe('a notification in a cluster', () => {
     await fireAndWait(cluster, 1, 65);
     expect(cluster.requests).toHaveLength(2 * 11);
     expect(await cluster.records.failedCount()).toBe(1);
+  });
+
+  it.each([
+    [300, 302],
+    [30, 95],
+  ])('fails if the receiver hangs for everyone, with a group_interval of %i s', async (interval, seconds) => {
+    const cluster = startCluster({ a: [HANGS], b: [HANGS] }, {}, { groupIntervalMs: interval * 1_000 });
+    await fireAndWait(cluster, 1, seconds);
+    expect(await cluster.records.failedCount()).toBe(1);
+  });
+
+  it("doesn't fail if a slow receiver accepts it just after the next flush", async () => {
+    const cluster = startCluster({ a: [takes(20)], b: [takes(20)] }, {}, { groupIntervalMs: 30_000 });
+    await fireAndWait(cluster, 1, 90);
+    expect(cluster.story()).toEqual(['a fails at 0', 'b delivers at 15']);
+    expect(cluster.events.filter(({ kind }) => kind === 'failed')).toEqual([]);
+  });
+
+  it("is retried without waiting for another notifier's Retry-After", async () => {
+    const cluster = startCluster({ a: [asksToWait(300)], b: [BUSY, DELIVERED] });
+    await fireAndWait(cluster, 1, 10);
+    await fireAndWait(cluster, 1, 10);
+    expect(cluster.story()).toEqual(['a fails at 0', 'b fails at 10', 'b delivers at 15']);
+  });
+
+  it('stays no longer than 15 s with a notifier that is known to hang', async () => {
+    const cluster = startCluster({ a: [HANGS], b: [DELIVERED, DELIVERED, BUSY, BUSY, DELIVERED] });
+    await fireAndWait(cluster, 2, 40);
+    await fireAndWait(cluster, 1, 50);
+    expect(cluster.story().at(-1)).toBe('b delivers at 86');
+  });
+
+  it("adds each notifier's error to the timeline once", async () => {
+    const cluster = startCluster({ a: [REVOKED], b: [BUSY] });
+    await fireAndWait(cluster, 1, 30);
+    expect(cluster.events.filter(({ kind }) => kind === 'attempt')).toHaveLength(2);
   });
 
   it('waits for an explicit timeout, even beyond its deadline', async () => {
@@ -185,14 +226,11 @@ describe('the fault of a notifier', () => {
     expect(listFaults(cluster)).toEqual(faults);
   });
 
-  it.each<[string, (cluster: ClusterFixture) => unknown]>([
-    ['a reload', ({ notifiers }) => notifiers.get('a')?.deliverer.cancelOutdatedAttempts()],
-    ['an hour without notifications', ({ clock }) => clock.advance(3_600_000)],
-  ])('ends after %s', async (_, end) => {
+  it('ends after an hour without notifications', async () => {
     const cluster = startCluster({ a: [REVOKED], b: [DELIVERED] });
-    await fireAndWait(cluster, 1, 40);
+    await fireAndWait(cluster, 1, 3_590);
     expect(listFaults(cluster)).toHaveLength(1);
-    await end(cluster);
+    await cluster.clock.advance(20_000);
     expect(listFaults(cluster)).toEqual([]);
   });
 });

@@ -19,7 +19,7 @@ import {
   type NotifyVerdict,
   type PendingNotification,
 } from '../../storage/notifications/notification-record';
-import { inheritFailover } from '../failover/failover';
+import { inheritFailover, keepsTimingOut } from '../failover/failover';
 import { closeMuted } from './close-muted';
 import { closeResolvedGroup } from './close-resolved-group';
 import {
@@ -233,11 +233,13 @@ function withoutAcknowledger(alert: NotifiedAlert): NotifiedAlert {
 function withoutPending(
   record: NotificationRecord,
   { key, limits }: NotificationDraft['integration'],
-  { nowMs, startedAtMs, heldBackUntilMs, getFullAtMs }: FlushContext,
+  { nowMs, startedAtMs, groupIntervalMs, heldBackUntilMs, getFullAtMs }: FlushContext,
 ): NotificationRecord {
   const { pending } = record;
   if (pending === null) return record;
   if (isPageQueued(record, limits, getFullAtMs?.(key))) return { ...record, pending: null };
+  const originalDeadlineMs = getDeliveryDeadlineMs(pending.decidedAtMs, groupIntervalMs, limits);
+  if (keepsTimingOut(pending) && nowMs >= originalDeadlineMs) return failPending(record, pending, nowMs);
   const hasNotFailed = pending.attempts === 0 && !isOverdue(pending, heldBackUntilMs(key), nowMs);
   if (hasNotFailed || isInterrupted(pending, startedAtMs, nowMs)) return { ...record, pending: null };
   return failPending(record, pending, nowMs);

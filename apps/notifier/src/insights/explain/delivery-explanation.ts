@@ -111,9 +111,13 @@ function notDelivered({ alert, integration, nowMs }: DeliverySubject, saysResolv
 /** Says why a notification is waiting for its first attempt. Returns null if it is being sent. */
 function waitReason(
   { gate, limits, takesOnlyPages, nextAttemptMs }: IntegrationTrace,
-  { lastError, decidedAtMs }: PendingNotification,
+  { lastError, decidedAtMs, failover }: PendingNotification,
   nowMs: number,
 ): Sentence | null {
+  const lastFailure = failover?.failures.at(-1);
+  if (lastError !== null && lastFailure !== undefined && lastFailure.reason !== 'rateLimited') {
+    return sentence`one notifier failed to send it, and another is taking over${{ error: lastError }}`;
+  }
   if (lastError !== null) return sentence`the receiver is rate limiting${{ error: lastError }}`;
   if (gate === null) return null;
   const { waitUntilMs, rateLimitedUntilMs, fullAtMs = -Infinity } = gate;

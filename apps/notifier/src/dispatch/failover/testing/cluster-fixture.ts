@@ -13,7 +13,7 @@ import { NotifierMetrics } from '../../notifier.metrics';
 /** What a notifier's request comes to, after `afterMs` (default 0). */
 export type Response = DeliveryOutcome & { readonly afterMs?: number };
 
-/** Several notifiers on one state, in simulated time. One that joins earlier wins every race for a queue entry. */
+/** Several notifiers on one state, in simulated time. One that joins earlier gets new notifications first. */
 export class ClusterFixture extends DeliveryFixture {
   /** The requests that have ended. `startS` counts from the first flush. */
   readonly requests: { notifier: string; startS: number; isDelivered: boolean; sequence: number; alerts: number }[] =
