@@ -32,7 +32,7 @@ describe('a notifier with a revoked secret', () => {
     while (revoked.requests.length < 3 && posted.length < 100) {
       const alertname = `Alert${posted.length}`;
       posted.push(alertname);
-      await cluster.during(postAlerts(broken.url, [{ labels: { alertname } }]));
+      await cluster.during(postAlerts(broken.url, [{ labels: { alertname }, annotations: {} }]));
       await cluster.until(alertname, () => listNotified().includes(alertname), 20_000);
     }
     await cluster.until('the built-in alert', () => listNotified().includes('TocsinInstanceFailing'), 120_000);
