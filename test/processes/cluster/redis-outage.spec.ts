@@ -121,7 +121,7 @@ describe('Redis unavailable', () => {
     const duringOutage = alert('alone');
     const early = postBody(one.url, JSON.stringify([duringOutage]));
     await waitForOutageMode(true, one, two);
-    if (!(await early).ok) await post(one, [duringOutage]);
+    await early;
     await notified('firing alone');
     const tookMs = cluster.clock.nowMs() - interruptedAtMs;
     expect(tookMs).toBeLessThan(GRACE_MS + GROUP_WAIT_MS + DETECTION_LIMIT_MS);
@@ -178,7 +178,6 @@ describe('Redis unavailable', () => {
     await waitForOutageMode(true, one, two);
     expect(await metricOf(one, 'tocsin_state_available')).toBe(0);
     expect((await ready(one)).text).toContain('is in outage mode');
-    await post(one, [duringOutage]);
     await notified('firing alone');
 
     await operate(mend);

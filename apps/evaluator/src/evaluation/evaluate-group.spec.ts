@@ -44,6 +44,15 @@ describe('EvaluateGroupService', () => {
     expect(await sent(text, group)).toEqual(expected);
   });
 
+  it('resends an alert early, and once, if it may be stuck in the queue', async () => {
+    const { datasource, service, sender } = anEvaluator({ resendDelayMs: 60 * MINUTE });
+    datasource.answer = queryTrace('###');
+    await service.evaluate(aRuleGroup({}), 0, never);
+    Object.assign(sender, { resendBeforeMs: 30_000 });
+    for (const minute of [1, 2]) await service.evaluate(aRuleGroup({}), minute * MINUTE, never);
+    expect(sender.sent).toEqual(['0s A firing', '60s A firing']);
+  });
+
   it('resends firing and resolved alerts after the resend delay', async () => {
     expect(await sent('#####.....', {}, MINUTE)).toEqual([
       '0s A firing',

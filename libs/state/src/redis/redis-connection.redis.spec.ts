@@ -37,6 +37,16 @@ const watch = (): { log: Log; lines: string[] } => {
 };
 
 describe('RedisConnection', () => {
+  it('reports the commands that Redis rejects for lack of memory, on any connection', async () => {
+    const connection = connect((await startServer(['maxmemory 1'])).url);
+    const listener = vi.fn();
+    connection.onOutOfMemory(listener);
+    await expect(connection.commands.call('GET')).rejects.toThrow('wrong number');
+    await expect(connection.commands.incr('n')).rejects.toThrow('OOM');
+    await expect(connection.blocking(0).eval("redis.call('INCR', KEYS[1])", 1, 'n')).rejects.toThrow('OOM');
+    expect(listener).toHaveBeenCalledTimes(2);
+  });
+
   it('fails commands while Redis is unavailable, and logs the outage once', async () => {
     const server = await startServer();
     const { log, lines } = watch();

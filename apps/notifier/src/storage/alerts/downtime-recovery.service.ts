@@ -74,8 +74,9 @@ export class DowntimeRecoveryService {
   }
 
   /**
-   * Returns whether groups may be flushed. False while alerts are being extended after downtime. Also false if this
-   * notifier's last heartbeat is too old: there may then have been downtime that it hasn't detected yet.
+   * Returns whether groups may be flushed. False while alerts are waiting to be stored, or are being extended after
+   * downtime. Also false if this notifier's last heartbeat is too old: there may then have been downtime that it hasn't
+   * detected yet.
    */
   isClear(nowMs: number): boolean {
     return this.clearAtMs !== null && nowMs - this.clearAtMs <= DOWNTIME_AFTER_MS && !this.hasWaitingAlerts();
