@@ -43,12 +43,23 @@ describe('the memory for pushed groups', () => {
   it.each([
     ['help', `# HELP a ${'x'.repeat(maxBytes)}\na 2\n`],
     ['labels', Array.from({ length: 20 }, (_, at) => `a{b="${at}${'x'.repeat(10_000)}"} 2\n`).join('')],
-    ['buckets', `# TYPE h histogram\n${Array.from({ length: 3_000 }, (_, at) => `h_bucket{le="${at}"} 1\n`).join('')}`],
   ])('keeps the old values of a group that would outgrow it with %s', async (_, body) => {
     const push = new PushInstance({ maxBytes });
     await push.ask('PUT /metrics/job/backup', 'a 1\n');
     expect(await push.ask('PUT /metrics/job/backup', body)).toMatch(/^429 .*push fewer series/);
     expect(await push.page()).toEqual(['a{instance="",job="backup"} 1']);
+  });
+
+  it('counts the buckets of histograms', async () => {
+    const push = new PushInstance({ maxBytes });
+    const buckets = Array.from({ length: 200 }, (_, at) => `h_bucket{le="${at}"} 1\n`);
+    await pushRuns(push, `# TYPE h histogram\n${buckets.join('')}`);
+    expect(push.service.size).toBe(4);
+  });
+
+  it('stops parsing a push that has more series than could fit', async () => {
+    const response = await new PushInstance({ maxBytes }).ask('PUT /metrics/job/a', `${'a 1\n'.repeat(300)}invalid`);
+    expect(response).toMatch(/^413 a push can have at most 250 series/);
   });
 
   it('loads and updates stored groups that exceed it', async () => {

@@ -100,7 +100,7 @@ export class PushedGroupsService {
     private readonly clock: Clock,
     private readonly log: Log,
   ) {
-    this.budget = new PushBudget(options.maxBytes ?? Infinity);
+    this.budget = new PushBudget(this.maxBytes);
     this.writer = new GroupWriter(sink, log);
     this.unreadable = new UnreadableRows(log);
     this.failure = createFailureLog(log);
@@ -112,6 +112,11 @@ export class PushedGroupsService {
 
   get groups(): PushedGroup[] {
     return Array.from(this.known.values(), ({ group }) => group).filter((group) => group !== undefined);
+  }
+
+  /** The heap that all groups together may take. */
+  get maxBytes(): number {
+    return this.options.maxBytes ?? Infinity;
   }
 
   get size(): number {
