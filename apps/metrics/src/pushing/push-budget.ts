@@ -7,7 +7,8 @@ import { listFamilies, type PushedGroup, RETENTION_LABEL } from './pushed-group'
 
 // The measured bytes of each part of a group besides its characters, including its index entries.
 const GROUP_BYTES = 500;
-const FAMILY_BYTES = 500;
+/** Enough for a name that no other group has, which needs its own entries in the index. */
+const FAMILY_BYTES = 1_200;
 const METRIC_BYTES = 300;
 const LABEL_BYTES = 100;
 const POINT_BYTES = 150;
