@@ -156,6 +156,14 @@ export class NightCluster {
     this.after(forMs, () => this.disturb(RECOVERY_MS));
   }
 
+  /** In outage mode, a request that only the broken notifier knows of can't page anyone until Redis is back. */
+  allowForLocalRequest(servedBy: string | undefined): void {
+    const { night, world } = this;
+    if (night.brokenNotifier === undefined || servedBy !== this.notifiers[night.brokenNotifier.index]?.process.name)
+      return;
+    this.disturb(world.unavailableUntilMs + STEADY_MS - world.nowMs, 'only the broken notifier knows of this');
+  }
+
   /** Keeps the simulation from postponing the notifiers' polls for this long. */
   keepPolling(forMs: number): void {
     this.calmMs = Math.max(this.calmMs, this.world.nowMs + forMs);

@@ -9,8 +9,8 @@ import { randomStorm, withChurn } from './storms';
 import { describeNight } from './story';
 
 /** Plays the night of a seed. Returns the promises that it breaks and its events, or null if it keeps them all. */
-export async function checkNight(seed: number): Promise<string | null> {
-  const played = await playNight(addBrokenNotifier(createNight(seed)));
+export async function checkNight(seed: number, night = addBrokenNotifier(createNight(seed))): Promise<string | null> {
+  const played = await playNight(night);
   const broken = listBrokenPromises(played);
   if (broken.length === 0) return null;
   return [`night ${seed}:`, ...broken, '', ...describeNight(played), ''].join('\n');

@@ -42,6 +42,16 @@ const escalationWith = (called: Record<string, number>): Escalation => {
 };
 
 describe('mergeRecords', () => {
+  it('leaves a page that failed in outage mode to the cluster, unless it had failed there too', () => {
+    const failed = { atMs: 5, outcome: { kind: 'failed', error: '403' } } as const;
+    const stored = record({ escalation: { ...escalationWith({}), pages: { alice: failed } } });
+    const local = record({ sequence: 9, escalation: { ...escalationWith({}), pages: { alice: failed, bob: failed } } });
+    expect(mergeRecords(stored, local, 0)?.escalation?.pages).toEqual({
+      alice: failed,
+      bob: { atMs: 5, outcome: null },
+    });
+  });
+
   it.each<[string, NotificationRecord, NotificationRecord, NotificationRecord | null]>([
     [
       'keeps the stored record without a local notification',

@@ -37,7 +37,7 @@ export function mergeRecords(
   lastKnownMs: number,
 ): NotificationRecord | null {
   const lastNotified = mergeNotifications(stored.lastNotified, local.lastNotified, lastKnownMs);
-  if (lastNotified === null) return mergeEscalations(stored, local);
+  if (lastNotified === null) return mergeEscalations(stored, withoutOwnFailures(local, stored));
   // Always write a notification that this notifier sent in outage mode, even if `stored` appears to have it. If the
   // entry in Redis is corrupt, `stored` is really this notifier's in-memory copy.
   const isOwn = lastNotified.atMs === local.lastNotified?.atMs && lastNotified.atMs > lastKnownMs;
@@ -53,6 +53,21 @@ export function mergeRecords(
     sequence,
     lastNotified: { ...lastNotified, sequence: Math.min(lastNotified.sequence, stored.pending.sequence - 1) },
   };
+}
+
+/**
+ * Returns the local record with the pages that failed in outage mode marked as undelivered, so that the cluster sends
+ * them again. No other notifier could take over then, so the failure may have been this notifier's own (ADR 57).
+ */
+function withoutOwnFailures(local: NotificationRecord, stored: NotificationRecord): NotificationRecord {
+  if (local.escalation === undefined) return local;
+  const pages = { ...local.escalation.pages };
+  for (const [name, page] of Object.entries(pages)) {
+    if (page.outcome?.kind !== 'failed') continue;
+    const known = stored.escalation?.pages[name];
+    pages[name] = { ...page, outcome: known?.atMs === page.atMs ? known.outcome : null };
+  }
+  return { ...local, escalation: { ...local.escalation, pages } };
 }
 
 /**
