@@ -8,7 +8,7 @@ import type { TimelineEvent } from './timeline-event';
 import { TimelineQueriesService, type TimelineQuery } from './timeline-queries.service';
 import { HOUR_MS } from './timeline-query';
 import { encodeEvent, type TimelineBatch, type TimelineStore } from './timeline-store';
-import { TimelineService } from './timeline.service';
+import { MAX_WAITING_BYTES, TimelineService } from './timeline.service';
 
 /** Fails while `failure` is set. */
 class FakeStore implements TimelineStore {
@@ -116,6 +116,21 @@ describe('TimelineService', () => {
       ...upTo(8_192).map(String),
       '808 events are missing, because the timeline could not be written in time',
     ]);
+  });
+
+  it('limits waiting events and each call by bytes, and still takes small events', async () => {
+    const calls: string[][] = [];
+    store.append = async (events) => void calls.push(events.map(({ message }) => message));
+    const detail = { alerts: [{ annotations: { summary: 'x'.repeat(2 ** 20) } }] };
+    const recordLarge = () => timeline.record({ atMs: 0, kind: 'received', message: 'large', detail });
+    upTo(Math.ceil(MAX_WAITING_BYTES / 2 ** 20)).forEach(recordLarge);
+    record(...upTo(2_000).map(() => 'small'.repeat(200)));
+    await timeline.flush();
+    recordLarge();
+    await timeline.flush();
+    expect(Math.max(...calls.map((call) => call.filter((message) => message === 'large').length))).toBe(4);
+    expect(calls.flat().filter((message) => message.startsWith('small'))).toHaveLength(2_000);
+    expect(calls.flat().slice(-2)).toEqual([expect.stringContaining('events are missing'), 'large']);
   });
 
   it('stores waiting events when it stops, and no later ones', async () => {
