@@ -127,7 +127,7 @@ describe('the receivers page', () => {
   it('shows the notifications of the last 24 hours, and why fallback messages were sent', async () => {
     await page.goto(`${notifier.url}/#/receivers`);
     const problems = page.getByRole('list', { name: 'Problems' });
-    await problems.getByText('2 fallback messages, because a template failed').waitFor();
+    await problems.getByText('2 fallback messages sent instead').waitFor();
     await problems.getByText('pager was not notified').waitFor();
     const first = page.getByRole('list', { name: 'Receivers' }).getByRole('listitem').nth(1);
     expect(await first.innerText()).toMatch(/^pager[^]*Failing/);
@@ -168,7 +168,7 @@ describe('both pages', () => {
     const shown = {
       '#/routing': 'All alerts',
       [tested]: 'do not match',
-      '#/receivers': 'because a template failed',
+      '#/receivers': 'fallback messages sent instead',
     };
     for (const [address, text] of Object.entries(shown)) {
       await page.goto(`${notifier.url}/${address}`);

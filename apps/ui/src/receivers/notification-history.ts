@@ -75,9 +75,9 @@ export function describeCounts(hours: readonly NotificationHour[]): string {
   return failed === 0 ? sentText : sent === 0 ? `${failed} failed` : `${sentText}, ${failed} failed`;
 }
 
-/** Returns a text such as `2 fallback messages, because a template failed`. */
+/** Returns a text such as `2 fallback messages sent instead`. */
 export function describeFallback({ sent }: NonNullable<IntegrationHistory['fallback']>): string {
-  return `${sent === 1 ? 'One fallback message' : `${sent} fallback messages`}, because a template failed`;
+  return `${sent === 1 ? 'One fallback message' : `${sent} fallback messages`} sent instead`;
 }
 
 /** Clears `pausedUntil`, the end of a rate limit, if it has passed. The API reports it until the next attempt. */

@@ -52,7 +52,7 @@ export class DeliveryReportService {
     private readonly log: Log,
   ) {}
 
-  /** Reports a delivery of `alerts`. `fallbackReason` is the template error if a fallback message was sent, or else null. */
+  /** Reports a delivery of `alerts`. `fallbackReason` is null unless a fallback message was sent. */
   delivered(delivery: Delivery, alerts: readonly NotifiedAlert[], fallbackReason: string | null, nowMs: number): void {
     const { integration, pending, previous } = delivery;
     const attempts = pending.attempts + 1;
@@ -72,8 +72,9 @@ export class DeliveryReportService {
       this.record(sent, nowMs, 'delivered', message, detail);
       return;
     }
-    this.metrics.all.fallbackMessages.inc({ integration: integration.kind });
-    if (fallbackReason !== UNFINISHED_REASON && isNew(this.templateErrors, integration, fallbackReason)) {
+    const isTemplateError = fallbackReason !== UNFINISHED_REASON;
+    if (isTemplateError) this.metrics.all.fallbackMessages.inc({ integration: integration.kind });
+    if (isTemplateError && isNew(this.templateErrors, integration, fallbackReason)) {
       this.log.error('Template failed, fallback message sent', {
         ...toLogFields(delivery, attempts),
         err: fallbackReason,

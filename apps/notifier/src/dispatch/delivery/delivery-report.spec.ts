@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
+import { UNFINISHED_REASON } from '../../receivers/templates/fallback-message';
 import type { RouteSpec } from '../../routing/route';
 import type { DeliveryLimits, DeliveryOutcome } from '../../storage/notifications/delivery';
 import type { Integration } from '../../storage/notifications/integration';
@@ -64,6 +65,16 @@ describe('DeliveryReportService', () => {
     expect(await fixture.metric('alertmanager_notification_requests_failed_total{integration="webhook"}')).toBe(0);
     expect(fixture.events.filter(({ kind }) => kind === 'attempt' || kind === 'failed')).toEqual([]);
     expect(fixture.events.filter(({ message }) => message.includes('rate limit: too many'))).toHaveLength(1);
+  });
+
+  it('does not blame a template for a fallback message after unfinished attempts', async () => {
+    begin();
+    fixture.answer = async () => ({ kind: 'delivered', fallbackReason: UNFINISHED_REASON });
+    await fixture.fire('a');
+    await fixture.clock.advance(2_000);
+    expect(fixture.events.find(({ kind }) => kind === 'delivered')?.message).toContain(UNFINISHED_REASON);
+    expect(await fixture.metric('tocsin_fallback_messages_total{integration="webhook"}')).toBe(0);
+    expect(fixture.lines('error')).toEqual([]);
   });
 
   it('reports fallback messages to metrics and timeline, and logs each new reason once', async () => {

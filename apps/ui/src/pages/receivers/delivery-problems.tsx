@@ -90,7 +90,7 @@ function renderFailing(receiver: ReceiverStatus, listed: ReadonlySet<string>): R
   ];
 }
 
-/** Says that Tocsin sent built-in fallback messages because the user's template failed, and shows the error. */
+/** Says that Tocsin sent built-in fallback messages, and shows the reason for the last one. */
 function renderFallbacks({ name, integrations }: ReceiverStatus): ReactElement[] {
   return integrations.flatMap(({ integration, history }) => {
     if (!history?.fallback) return [];
