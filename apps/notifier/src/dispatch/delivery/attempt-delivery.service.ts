@@ -51,9 +51,10 @@ export class AttemptDeliveryService {
       pending,
       previous: record.lastNotified,
     };
-    const notification = builder.build(claimed, delivery, alerts);
+    const notification = builder.build(claimed, delivery, alerts, startMs);
     if (this.wasInterrupted(claim, pending, startMs)) report.interrupted(delivery, 'sent again', startMs);
-    if (notification.useFallback) report.unfinished(delivery, claim.unfinished, startMs);
+    const isRetry = claim.unfinished === 0 && pending.lastError !== null;
+    if (notification.useFallback && !isRetry) report.unfinished(delivery, record.unfinished?.count ?? 0, startMs);
     const call = 'join' in admitted ? await admitted.join({ delivery, notification }) : undefined;
     // The phone has rung too recently, or another notifier is to call it, so the page keeps its place in the queue.
     if (call === null) return outcomes.release(claim, claim.dueMs);

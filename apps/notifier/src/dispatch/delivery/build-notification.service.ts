@@ -1,5 +1,4 @@
 import { Injectable } from '@nestjs/common';
-import { SUSPECT_CLAIMS } from '@tocsin/state/due-queue/due-queue';
 import type { ExpandedNotification } from '../../storage/notifications/alert-references';
 import type { Notification } from '../../storage/notifications/integration';
 import {
@@ -13,6 +12,7 @@ import { NotificationActions, OnCall } from '../on-call';
 import type { ClaimedDelivery } from './claimed-delivery';
 import type { Delivery } from './delivery-report.service';
 import { getReceiverData } from './record-transitions';
+import { needsFallback } from './unfinished-attempts';
 import { noteEndedSilences } from './was-silenced';
 
 /** Builds what an integration gets from a pending notification. */
@@ -31,18 +31,16 @@ export class BuildNotificationService {
     { claim, record, integration }: ClaimedDelivery,
     delivery: Delivery<NotifiedAlert>,
     alerts: readonly NotifiedAlert[],
+    nowMs: number,
   ): Notification {
     const { pending } = delivery;
     const { acknowledgement } = pending;
     const mayAct = acknowledgement ? acknowledgement.unacknowledged !== undefined : alerts.some(isNotifiedAsFiring);
     // A phone call gets one link for all its pages.
     const actions = mayAct && !integration.takesOnlyPages ? this.actions?.createActions(delivery) : undefined;
-    // If several earlier attempts never finished, rendering the templates may be crashing the process, so send the
-    // fallback message instead.
-    const useFallback = claim.unfinished >= SUSPECT_CLAIMS;
     const groupReceiver = pending.group.receiver;
     return {
-      ...buildNotification(pending, alerts, record, useFallback),
+      ...buildNotification(pending, alerts, record, needsFallback(record, nowMs)),
       ...noteEndedSilences(delivery, this.silences, this.onCall.forGroup(claim.id, groupReceiver)),
       ...(groupReceiver !== integration.receiver && { groupReceiver }),
       ...(this.active.config.people.includes(integration.receiver) && { isForPerson: true as const }),

@@ -18,6 +18,9 @@ function begin(limits: Partial<DeliveryLimits> = {}, route: Partial<RouteSpec> =
 }
 afterEach(() => fixture.stop());
 
+const formatMessageKinds = (): string =>
+  fixture.attempts.map(({ notification }) => (notification.useFallback ? 'fallback' : 'configured')).join(' ');
+
 /** `untilMs` is counted from the start. Claims are possible one second later, as after a Redis outage. */
 function makeStateUnavailable(untilMs: number): void {
   const { records, flushQueue, deliveryQueue } = fixture;
@@ -253,6 +256,48 @@ describe('DeliverDueService', () => {
     if (isResolved) await fixture.resolve('a');
     await fixture.clock.advance(30_000);
     expect(fixture.attempts.map(({ notification }) => notification.useFallback ?? false)).toEqual(expected);
+  });
+
+  it('retries the fallback message across flushes, and sends the configured one after a delivery', async () => {
+    begin({}, { groupIntervalMs: 10_000 });
+    fixture.answer = async ({ useFallback }) => (useFallback ? BUSY : Promise.reject(new Error('crash')));
+    await fixture.fire('a');
+    await fixture.clock.advance(120_000);
+    fixture.answer = async () => DELIVERED;
+    await fixture.clock.advance(20_000);
+    await fixture.resolve('a');
+    await fixture.clock.advance(20_000);
+    expect(formatMessageKinds()).toMatch(/^(configured ){3}(fallback ){10,}configured$/);
+  });
+
+  it.each<[string, DeliveryOutcome, RegExp]>([
+    ['rejects', { ...BUSY, kind: 'rejected' }, /^(configured ){3}fallback configured$/],
+    ['keeps failing on', BUSY, /^(configured ){3}(fallback ){2,}configured$/],
+  ])('returns to the configured message if the receiver %s the fallback message', async (_, failure, expected) => {
+    begin({}, { groupIntervalMs: 60_000 });
+    fixture.answer = async ({ useFallback }) => {
+      if (fixture.attempts.length <= 3) throw new Error('unrelated crash');
+      return useFallback ? failure : DELIVERED;
+    };
+    await fixture.fire('a');
+    await fixture.clock.advance(12 * 60_000);
+    expect(formatMessageKinds()).toMatch(expected);
+  });
+
+  it('reaches the fallback message although each notification expires after one unfinished attempt', async () => {
+    begin({ retryForMs: 1_000 }, { groupIntervalMs: 300_000 });
+    fixture.answer = async ({ useFallback }) => (useFallback ? DELIVERED : Promise.reject(new Error('crash')));
+    await fixture.fire('a');
+    await fixture.clock.advance(16 * 60_000);
+    expect(formatMessageKinds()).toBe('configured configured configured fallback');
+  });
+
+  it('does not add up unfinished attempts if others finish between them', async () => {
+    begin({}, { groupIntervalMs: 300_000 });
+    fixture.answer = async () => (fixture.attempts.length % 2 === 0 ? BUSY : Promise.reject(new Error('crash')));
+    await fixture.fire('a');
+    await fixture.clock.advance(120_000);
+    expect(formatMessageKinds()).toMatch(/^(configured ?){8,}$/);
   });
 
   it('does not send the fallback message because other deliveries blocked the process', async () => {

@@ -16,6 +16,7 @@ import { OutcomeRecorder } from './outcome-recorder.service';
 import { applyDelivery, applyUnconfirmedAttempt, type DeliveryStep, setFailover } from './record-transitions';
 import { ScheduleRetryService } from './schedule-retry.service';
 import { SettleDeliveredService } from './settle-delivered.service';
+import { addUnfinished } from './unfinished-attempts';
 
 /**
  * How long to delay the flush after a page to a phone was dropped. The delay prevents a busy loop, because a notifier
@@ -89,6 +90,20 @@ export class DeliveryOutcomesService {
       const update = (current: NotificationRecord) =>
         setFailover(applyUnconfirmedAttempt(current, pending, outcome, nowMs), pending, decision.failover);
       await this.recorder.recordAccepted(claim, record, pending, update);
+    }
+  }
+
+  /**
+   * Records that the attempt before `claim` didn't finish, and keeps the lease. Returns the new record, or null if
+   * the write is rejected. Never throws, because the notification must be sent even if the count can't be stored.
+   */
+  async unfinished(claim: LeasedClaim, record: NotificationRecord): Promise<NotificationRecord | null> {
+    const next = addUnfinished(record, claim, this.clock.nowMs());
+    try {
+      const result = await this.recorder.tryWrite(claim, record, next, 'keep lease');
+      return result === 'written' ? { ...next, revision: record.revision + 1 } : null;
+    } catch {
+      return next;
     }
   }
 

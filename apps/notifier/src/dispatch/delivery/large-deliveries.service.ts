@@ -6,7 +6,6 @@ import { measureLabels } from '@tocsin/labels/label-set';
 import type { Claim } from '@tocsin/state/due-queue/due-queue';
 import type { AlertView } from '../../storage/alerts/alert-store';
 import type { AlertReference } from '../../storage/notifications/notification-record';
-import { isRepeatedlyUnfinished } from './unfinished-attempts';
 
 /** With more alerts than this, rendering a notification blocks the process noticeably. */
 const MAX_ORDINARY_ALERTS = 10_000;
@@ -55,7 +54,7 @@ export class LargeDeliveries {
   /** Counts a delivery as running until `leave`. Returns false instead if its integration has no room for it. */
   tryEnter(claim: Claim): boolean {
     const running = this.runningByIntegration.get(claim.partition) ?? 0;
-    if (running >= MAX_RUNNING && !isRepeatedlyUnfinished(claim)) return false;
+    if (running >= MAX_RUNNING) return false;
     addCount(this.runningByIntegration, claim.partition);
     return true;
   }

@@ -23,10 +23,10 @@ describe('isLargeNotification', () => {
 });
 
 describe('LargeDeliveries', () => {
-  it('runs two deliveries at a time for each integration, besides those that repeatedly did not finish', () => {
-    const aClaim = (partition: string, unfinished = 0) => ({
+  it('runs two deliveries at a time for each integration', () => {
+    const aClaim = (partition: string) => ({
       partition,
-      unfinished,
+      unfinished: 0,
       id: 'g',
       token: 1,
       revision: 1,
@@ -36,7 +36,6 @@ describe('LargeDeliveries', () => {
     expect(['a', 'a', 'a', 'b'].map((key) => deliveries.tryEnter(aClaim(key)))).toEqual([true, true, false, true]);
     deliveries.leave(aClaim('a'));
     expect(deliveries.tryEnter(aClaim('a'))).toBe(true);
-    expect(deliveries.tryEnter(aClaim('a', 2))).toBe(true);
   });
 
   it('starts the first delivery right away, and the next one after a gap that follows the rendering', async () => {

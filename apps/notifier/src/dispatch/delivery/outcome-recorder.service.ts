@@ -69,15 +69,15 @@ export class OutcomeRecorder {
   /**
    * Replaces the record `current` with `next`, and releases the leased queue entry (`claim`). The write is rejected if
    * the record has changed or another notifier has taken over the lease. If `due` is null, the lease is neither checked
-   * nor released.
+   * nor released. With `keep lease`, it is only checked.
    */
   tryWrite(
     claim: Claim,
     current: NotificationRecord,
     next: NotificationRecord,
-    due: NextDue | null,
+    due: NextDue | 'keep lease' | null,
   ): Promise<RecordWriteResult> {
-    const fence: RecordWrite['fence'] = due && { queue: 'deliveries', claim, next: due };
+    const fence: RecordWrite['fence'] = due && { queue: 'deliveries', claim, next: due === 'keep lease' ? null : due };
     const change = { integration: claim.partition, expectedRevision: current.revision, record: next };
     return this.writes.add({
       groupId: claim.id,

@@ -29,6 +29,7 @@ import {
 import { inheritFailover } from '../failover/failover';
 import { decideAcknowledgement } from '../flush-steps/notify-of-acknowledgements';
 import { decideNotification, filterOpenAlerts } from '../flush-steps/notify-of-changes';
+import { clearUnfinished } from './unfinished-attempts';
 
 /** What to do when a delivery becomes due: send the notification, or only update its record in the notification log. */
 export type DeliveryStep =
@@ -159,7 +160,7 @@ export function applyDelivery(
   const { sequence } = delivered;
   const { pending, lastNotified, lastFailed } = record;
   const next = {
-    ...record,
+    ...clearUnfinished(record),
     pending: pending?.sequence === sequence ? null : pending,
     lastFailed: lastFailed !== null && lastFailed.sequence > sequence ? lastFailed : null,
   };

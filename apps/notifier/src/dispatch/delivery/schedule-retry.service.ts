@@ -12,6 +12,7 @@ import type { ClaimedDelivery } from './claimed-delivery';
 import { DeliveryGates } from './delivery-gates.service';
 import { getCallDueMs, getDeliveryDueMs, getFloodPlace } from './delivery-order';
 import { applyFailover, applyFailure, setFailover } from './record-transitions';
+import { clearUnfinished, needsFallback } from './unfinished-attempts';
 import { WaitingRetries } from './waiting-retries.task';
 
 /** The source of randomness for the backoff. */
@@ -84,9 +85,10 @@ export class ScheduleRetryService {
     const dueMs = keepsPlace ? claim.dueMs : this.getRetryDueMs(claim.partition, next, nextAttemptMs, placeMs);
     // The pages of a failed call are retried together, so they don't get their priority back one by one.
     const hasLostPlace = retryAtMs !== null && dueMs === retryAtMs && callRetryAtMs === undefined;
+    const retriesFallback = retryAtMs !== null && needsFallback(record, nowMs);
     return {
       decision,
-      next,
+      next: retriesFallback ? next : clearUnfinished(next),
       retryAtMs,
       dueMs,
       priorityDueMs: hasLostPlace ? getDeliveryDueMs(next, pending.alerts, nowMs, flood) : null,
