@@ -5,12 +5,12 @@ import type { LabelMatcher } from '@tocsin/promql/ast';
 import type { ExpressionInput } from '@tocsin/promql/expression-inputs';
 import { type CheckQueries, SeriesByLabels } from './check-queries.client';
 import { buildExamplesQuery, buildMatchers, type Span } from './queries';
-import { createLabelTest, formatNarrowedSelector, type RecordedInputs } from './rule-inputs';
+import { createLabelTest, formatNarrowedSelector, type RecordedInputs, type RuleInputs } from './rule-inputs';
 
 /** The labels that an alert would have if nothing had relabeled the recorded series that its rule reads. */
 interface ComputedLabels {
   readonly labels: Labels;
-  /** Whether a label may have been renamed beyond recognition, so that `labels` also fit other alerts. */
+  /** Whether a label may have changed beyond recognition, so that `labels` don't identify the alert's inputs. */
   readonly isAmbiguous: boolean;
 }
 
@@ -18,6 +18,8 @@ interface ComputedLabels {
 interface LabelChanges {
   readonly added: readonly string[];
   readonly dropped: readonly string[];
+  /** Whether a recorded series fits the alert, although no input of a recording rule does. */
+  readonly lacksInputs: boolean;
 }
 
 /** The labels that a series passes on to the result of an expression, and the selector that found the series. */
@@ -33,36 +35,43 @@ interface Example {
  * Its methods reject with `CheckQueryError` if a query fails.
  */
 export class ComputedLabelsFinder {
+  /** The selectors of the recording rules, as opposed to those that the alerting rule has itself. */
+  private readonly inlined: readonly ExpressionInput[];
+
   constructor(
     private readonly rule: RecordedInputs,
     private readonly span: Span,
     private readonly checkQueries: CheckQueries,
-  ) {}
+  ) {
+    this.inlined = rule.lenient.inputs.filter((input) => !hasInput(rule.asWritten, input));
+  }
 
   /** Returns each alert's labels without the added ones, and with the former names of the renamed ones. */
   async find(labelSets: readonly Labels[]): Promise<ComputedLabels[]> {
     const changes = await this.findChanges(labelSets);
     const addedValues = changes.map(({ added }, at) => added.map((name) => labelSets[at]![name]!));
     const formerNames = unique(changes.flatMap(({ added, dropped }) => (added.length > 0 ? dropped : [])));
-    const hasValue = await this.findValues(formerNames, () => addedValues.flat());
-    return changes.map(({ added, dropped }, at) => {
+    const listHaving = await this.findValues(formerNames, () => addedValues.flat());
+    return changes.map(({ added, dropped, lacksInputs }, at) => {
       const renamed = dropped.flatMap((name) => {
-        const values = unique(addedValues[at]!).filter((value) => hasValue(name, value));
+        const values = unique(addedValues[at]!).filter((value) => listHaving(name, value).length > 0);
         return values.length === 1 ? [[name, values[0]!] as const] : [];
       });
       const kept = filterEntries(labelSets[at]!, (name) => !added.includes(name));
       return {
         labels: { ...kept, ...Object.fromEntries(renamed) },
-        isAmbiguous: renamed.length < Math.min(added.length, dropped.length),
+        isAmbiguous: lacksInputs || renamed.length < Math.min(added.length, dropped.length),
       };
     });
   }
 
-  /** Returns the label sets without the labels for which any of them has a value that no input series has. */
+  /** Returns the label sets without the labels for which any of them has a value that the input series lack. */
   async dropRewritten(labelSets: readonly Labels[]): Promise<Labels[]> {
     const names = unique(labelSets.flatMap(Object.keys)).filter((name) => this.listSharing(name).length > 0);
     const listValues = (name: string) => labelSets.map((labels) => labelValue(labels, name) ?? '');
-    const hasValue = await this.findValues(names, listValues);
+    const listHaving = await this.findValues(names, listValues);
+    const hasValue = (name: string, value: string) =>
+      this.listSources(name).every((source) => listHaving(name, value).some((input) => source.includes(input)));
     const rewritten = names.filter((name) => !listValues(name).every((value) => hasValue(name, value)));
     return labelSets.map((labels) => filterEntries(labels, (name) => !rewritten.includes(name)));
   }
@@ -72,14 +81,12 @@ export class ComputedLabelsFinder {
     const mayCreate = createLabelTest(lenient.expression);
     const examples = await this.findExamples(lenient.inputs, labelSets);
     const unexplained = labelSets.map((labels, at) =>
-      Object.keys(labels).filter((name) => {
-        if (mayCreate(name, labels[name]!) || examples[at]!.some((one) => Object.hasOwn(one.labels, name)))
-          return false;
-        return this.listSharing(name).length === 0 || examples[at]!.some((one) => lacksLabel(one, name));
-      }),
+      Object.keys(labels).filter((name) => !mayCreate(name, labels[name]!) && this.isMissingIn(examples[at]!, name)),
     );
+    const isInlined = ({ input }: Example) => this.inlined.includes(input);
+    const hasInputs = examples.map((own) => this.inlined.length === 0 || own.some(isInlined));
     // A label isn't added if the series is also recorded without it. The inputs that had the label were lost instead.
-    const recordedInputs = unexplained.flat().length > 0 ? asWritten.inputs : [];
+    const recordedInputs = unexplained.flat().length > 0 || hasInputs.includes(false) ? asWritten.inputs : [];
     const recorded = await this.findExamples(recordedInputs, labelSets);
     return labelSets.map((labels, at) => {
       const isLost = (name: string) =>
@@ -89,8 +96,28 @@ export class ComputedLabelsFinder {
         added: unexplained[at]!.filter((name) => !isLost(name)),
         // `histogram_quantile` drops `le` by itself.
         dropped: inputNames.filter((name) => !Object.hasOwn(labels, name) && name !== 'le'),
+        lacksInputs: !hasInputs[at] && recorded[at]!.some(({ input }) => !hasInput(lenient, input)),
       };
     });
+  }
+
+  /** Returns whether an alert's examples show that one of its labels didn't come from the input series. */
+  private isMissingIn(examples: readonly Example[], name: string): boolean {
+    if (this.listSharing(name).length === 0) return true;
+    return this.listSources(name).some((source) => {
+      const own = examples.filter(({ input }) => source.includes(input));
+      return own.length > 0 && own.every((one) => lacksLabel(one, name));
+    });
+  }
+
+  /**
+   * Returns the sets of selectors that must each supply a label. One side of a join can't vouch for the other, because
+   * it may have been relabeled in the same way as the recorded series.
+   */
+  private listSources(name: string): ExpressionInput[][] {
+    const sharing = this.inlined.filter((input) => input.shares(name));
+    const required = sharing.filter(({ isOptional }) => !isOptional);
+    return sharing.length === 0 ? [] : [sharing, ...required.map((input) => [input])];
   }
 
   /** Returns, for each label set, examples of the series in which each of its labels is either equal or missing. */
@@ -114,11 +141,11 @@ export class ComputedLabelsFinder {
     return examples;
   }
 
-  /** Looks up some values of each label, and returns a test for whether any input series has one of them. */
+  /** Looks up some values of each label, and returns a function that lists the selectors that have a value. */
   private async findValues(
     names: readonly string[],
     listValues: (name: string) => readonly string[],
-  ): Promise<(name: string, value: string) => boolean> {
+  ): Promise<(name: string, value: string) => ExpressionInput[]> {
     const resultsByName = new Map<string, readonly SeriesByLabels[]>();
     for (const name of names) {
       const labelSets = listValues(name).map((value) => ({ [name]: value }));
@@ -126,7 +153,8 @@ export class ComputedLabelsFinder {
       const results = this.listSharing(name).map((input) => this.query(input, [name], matchers));
       resultsByName.set(name, await Promise.all(results));
     }
-    return (name, value) => resultsByName.get(name)?.some((series) => series.has({ [name]: value })) ?? false;
+    return (name, value) =>
+      this.listSharing(name).filter((_, at) => resultsByName.get(name)?.[at]?.has({ [name]: value }));
   }
 
   private listSharing(name: string): ExpressionInput[] {
@@ -136,6 +164,10 @@ export class ComputedLabelsFinder {
   private query({ selector }: ExpressionInput, by: readonly string[], matchers: readonly LabelMatcher[]) {
     return this.checkQueries.ask(buildExamplesQuery(formatNarrowedSelector(selector, matchers), this.span, by));
   }
+}
+
+function hasInput({ inputs }: RuleInputs, { selector }: ExpressionInput): boolean {
+  return inputs.some((input) => input.selector === selector);
 }
 
 function lacksLabel({ input, labels }: Example, name: string): boolean {

@@ -36,6 +36,8 @@ const NO_DATA = [expect.stringMatching(/^no data/)];
 interface Scenario {
   readonly record?: string;
   readonly alert?: string;
+  /** Whether the alert reads what the previous evaluation recorded. */
+  readonly isLagging?: boolean;
   /** Rewrites the queries from the fifth minute on. */
   readonly fault?: (expr: string) => string;
 }
@@ -43,7 +45,8 @@ interface Scenario {
 /** Returns what is sent after the alerts have fired, without times and names. */
 async function play(relabel: Relabel, series: readonly string[], scenario: Scenario = {}): Promise<string[]> {
   const { record = 'mem * 1', alert = 'r:used > 80', fault = (same) => same } = scenario;
-  const groups = [aRuleGroup({ rules: [{ record: 'r:used', expr: record }, { expr: alert }] })];
+  const rules = [{ record: 'r:used', expr: record }, { expr: alert }];
+  const groups = [aRuleGroup({ rules: scenario.isLagging ? rules.toReversed() : rules })];
   const through = (source: Datasource): Datasource => ({
     isRemote: true,
     query: (expr, atMs, signal) => source.query(atMs > 300_000 ? fault(expr) : expr, atMs, signal),
@@ -77,6 +80,18 @@ describe.each(Object.entries(CHANGES))('if a label of a recorded series %s', (_,
     },
   );
 
+  it.each([
+    ['sum by (job, env) (mem)', 'r:used > quota'],
+    ['sum without (instance) (mem)', 'r:used / quota > 1'],
+    ['sum without (instance) (mem)', 'r:used > quota or r:used > 1000'],
+  ])('%s may be joined to a series with the new labels, as in %s', async (record, alert) => {
+    const pairs = Object.entries(relabel({ job: 'node', env: 'prod' })).map(([name, value]) => `${name}="${value}"`);
+    const playWith = (series: readonly string[]) =>
+      play(relabel, [...series, ...HEALTHY, `quota{${pairs.join(',')}} 80x20`], { record, alert });
+    expect(await playWith(DIES)).toEqual(['no data: target a is down']);
+    expect(await playWith(RECOVERS)).toEqual([expect.stringMatching(/^resolved/)]);
+  });
+
   it('the alert has no data if the datasource loses its inputs, but not the recorded series', async () => {
     const sent = await play(relabel, [...host('a', '90x20'), ...HEALTHY], { fault: loseHost });
     expect(sent).toEqual([expect.stringMatching(/^no data: no data/)]);
@@ -94,6 +109,12 @@ describe('an alert on a relabeled series', () => {
     const scenario = { record, alert: 'r:used{tenant="t"} > 80' };
     expect(await play(addTenant, [...RECOVERS, ...HEALTHY], scenario)).toEqual([expect.stringMatching(/^resolved/)]);
     expect(await play(addTenant, [...DIES, ...HEALTHY], scenario)).toEqual(['no data: target a is down']);
+  });
+
+  it('resolves despite an unimportant dead host if the recorded series lags behind its inputs', async () => {
+    const series = [...RECOVERS, ...host('b', '5x3 stale', '1x3 0x20')];
+    const sent = await play(addTenant, series, { record: 'sum(mem)', isLagging: true });
+    expect(sent).toEqual([expect.stringMatching(/^resolved/)]);
   });
 
   it('resolves if the recording rule has the threshold', async () => {
