@@ -10,6 +10,7 @@ describe('a command line of vmalert', () => {
       ...flags.split(' '),
       '--external.label=a=b',
       '--external.label=c=d',
+      '--http.shutdownDelay=1s',
       '--nope',
     );
     expect(code).toBe(1);
@@ -19,6 +20,7 @@ describe('a command line of vmalert', () => {
       expect.stringContaining('basic_auth under remote_write'),
       expect.stringContaining('TOCSIN_'),
       expect.stringContaining('global.external_labels'),
+      expect.stringContaining("'--http.shutdownDelay': not needed"),
       expect.stringContaining("'--nope', try --help"),
     ]);
   });
@@ -28,6 +30,17 @@ describe('a command line of vmalert', () => {
   });
 
   it.each([
+    ['-rule=a/*.yml,b.yaml,/c', 'rule.file', ['a/*.yml', 'b.yaml', '/c']],
+    ['-rule=a,b.yml', 'rule.file', ['a,b.yml']],
+    ['-rule={a.yml,b.yml},c.yml', 'rule.file', ['{a.yml,b.yml}', 'c.yml']],
+    ['-notifier.url=http://a/,https://u:p,q@b/', 'notifier.url', ['http://a/', 'https://u:p,q@b/']],
+  ])('may have a list, as in %s', (flag, name, values) => {
+    expect(parseCommandLine('evaluator', [flag]).flags.texts(name)).toEqual(values);
+  });
+
+  it.each([
+    ['--remoteWrite.url=https://[::1]:8428/prometheus', 'https://[::1]:8428/prometheus/api/v1/write'],
+    ['--remoteWrite.url=http://vm/my-prometheus/', 'http://vm/my-prometheus/'],
     ['--remoteWrite.url=http://vm:8428', 'http://vm:8428/api/v1/write'],
     ['-remoteWrite.url=http://u:p@vm:8428/?extra_label=a=b', 'http://u:p@vm:8428/api/v1/write?extra_label=a=b'],
     ['--remoteWrite.url=http://vm/insert/0/prometheus/', 'http://vm/insert/0/prometheus/api/v1/write'],

@@ -9,6 +9,7 @@ const ADVICE: readonly (readonly [name: RegExp, advice: string])[] = [
   [/^datasource\.queryStep$/, 'add the parameter to --datasource.url, as in ?step=5m'],
   [/^datasource\.roundDigits$/, 'add the parameter to --datasource.url, as in ?round_digits=3'],
   [/^datasource\.disableStepParam$/, 'not needed, because Tocsin sends no step with the query of a rule'],
+  [/^datasource\.queryTimeAlignment$/, 'set eval_offset in a rule group to choose when it runs'],
   [/^datasource\.appendTypePrefix$/, 'add /prometheus to --datasource.url'],
   [/^notifier\.(?:basicAuth|bearerToken|oauth2|tls|headers)/, 'use --notifier.http-config-file'],
   [/^notifier\.(?:config|sendTimeout|suppressDuplicateTargetErrors)$/, 'use alerting.alertmanagers in prometheus.yml'],
@@ -33,6 +34,10 @@ const ADVICE: readonly (readonly [name: RegExp, advice: string])[] = [
   [/^logger[A-Z]/, 'use --log.level and --log.format'],
   [/^(?:httpAuth\.|tls(?:$|[A-Z]))|AuthKey$/, 'set up TLS and passwords with --web.config.file'],
   [/^http\.pathPrefix$/, 'let your proxy remove the prefix, and add it to --external.url'],
+  [/^(?:http|fs|filestream)\.|^internString/, "not needed, because it tunes vmalert's internals"],
+  [/^promscrape\./, 'set up the discovery of notifiers under alerting.alertmanagers in prometheus.yml'],
+  [/^pushmetrics\./, 'not supported; scrape /metrics instead'],
+  [/^(?:clusterMode$|defaultTenant\.)/, 'run one evaluator for each tenant, with the tenant in its URLs'],
   [/^enableTCP6$/, 'not needed, because IPv6 is always on'],
   [/^memory\.allowed/, 'not needed, because Tocsin has no caches to size'],
   [/^(?:license|eula$)/, 'not needed, because Tocsin has no license key'],
@@ -41,6 +46,16 @@ const ADVICE: readonly (readonly [name: RegExp, advice: string])[] = [
 /** Returns the replacement for a flag of vmalert, or why it isn't needed. Null if the flag isn't known. */
 export function findVmalertAdvice(name: string): string | null {
   return ADVICE.find(([pattern]) => pattern.test(name))?.[1] ?? null;
+}
+
+/** A comma after a rule file's name, or before an absolute path or URL, unless it is in braces as in `{a.yml,b.yml}`. */
+const RULE_SEPARATOR = /(?:(?<=\.ya?ml|\.rules|[*}]),|,(?=\/|https?:\/\/))(?![^{]*\})/;
+
+/** Splits one of vmalert's comma-separated lists. A comma in the middle of a URL or a file name stays. */
+export function splitVmalertList(typedName: string, value: string): string[] {
+  if (typedName === 'notifier.url') return value.split(/,(?=https?:\/\/)/);
+  if (typedName === 'rule') return value.split(RULE_SEPARATOR);
+  return [value];
 }
 
 /**
