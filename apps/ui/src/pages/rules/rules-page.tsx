@@ -133,7 +133,7 @@ function FailingRules({ entries, onSelect }: { entries: readonly RuleEntry[]; on
     <Card>
       <LimitedList label="Problems" entries={entries} limit={4}>
         {(entry) => {
-          const { type, name, query, lastError } = entry.rule;
+          const { type, name, query, lastError, datasourceType } = entry.rule;
           return (
             <ProblemRow
               key={entry.key}
@@ -143,9 +143,11 @@ function FailingRules({ entries, onSelect }: { entries: readonly RuleEntry[]; on
               detail={`Its evaluation fails: ${lastError}`}
               onSelect={() => onSelect(entry)}
             >
-              <LinkButton className="for-desktop" size="xs" href={formatQueryAddress(query)}>
-                Open query
-              </LinkButton>
+              {datasourceType !== 'vlogs' && (
+                <LinkButton className="for-desktop" size="xs" href={formatQueryAddress(query)}>
+                  Open query
+                </LinkButton>
+              )}
             </ProblemRow>
           );
         }}
