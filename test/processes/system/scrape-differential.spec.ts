@@ -130,7 +130,7 @@ beforeAll(async () => {
   prometheus = await started.add(Prometheus.start({ scrapeConfigs }));
   const http = { clock: machineClock, userAgent: 'Tocsin/test', environment: {} };
   const registry = new MetricsRegistry(false);
-  service = new ScrapeService('', sink, new MetricMetadata(), http, registry, nullLog);
+  service = new ScrapeService(sink, new MetricMetadata(), http, registry, nullLog);
   await started.add(service);
   service.apply(parseScrapeConfigs(JSON.stringify({ scrape_configs: scrapeConfigs })));
 });

@@ -34,7 +34,7 @@ async function start() {
   const targets = new FakeTargets(clock);
   const http = { clock, userAgent: 'test', environment: {} };
   const metadata = new MetricMetadata();
-  const scraping = new ScrapeService('', store, metadata, http, registry, log, targets.open);
+  const scraping = new ScrapeService(store, metadata, http, registry, log, targets.open);
   onTestFinished(async () => {
     await scraping.stop();
     await store.close();

@@ -37,7 +37,7 @@ describe('Nacos', () => {
     const sink = new MemorySink();
     const http = { clock: machineClock, userAgent: 'test', environment: {} };
     const registry = new MetricsRegistry(false);
-    const service = new ScrapeService('', sink, new MetricMetadata(), http, registry, nullLog);
+    const service = new ScrapeService(sink, new MetricMetadata(), http, registry, nullLog);
     const found = (selector: string) => Object.keys(sampleTexts(sink, selector, 0, ['instance'])).sort();
     try {
       service.apply(

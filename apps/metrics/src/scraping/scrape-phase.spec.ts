@@ -2,14 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { firstScrapeMs, nextScrapeMs, getScrapeOffsetMs, sampleTimeMs } from './scrape-phase';
 
 describe('the times of scrapes', () => {
-  it('are spread over the interval, and differ between servers', () => {
-    const phases = Array.from({ length: 1_000 }, (_, at) => getScrapeOffsetMs(`target ${at}`, 15_000, 'a'));
+  it('are spread over the interval', () => {
+    const phases = Array.from({ length: 1_000 }, (_, at) => getScrapeOffsetMs(`target ${at}`, 15_000));
     for (const third of [0, 1, 2]) {
       const count = phases.filter((phase) => Math.floor(phase / 5_000) === third).length;
       expect(count).toBeGreaterThan(250);
     }
-    expect(getScrapeOffsetMs('target', 15_000, 'a')).toBe(getScrapeOffsetMs('target', 15_000, 'a'));
-    expect(getScrapeOffsetMs('target', 15_000, 'a')).not.toBe(getScrapeOffsetMs('target', 15_000, 'b'));
   });
 
   it.each([

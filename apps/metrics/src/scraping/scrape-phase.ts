@@ -6,11 +6,11 @@ import { fnv1a64Hex } from '@tocsin/labels/fingerprint';
 const TOLERANCE_MS = 2;
 
 /**
- * Returns a target's fixed offset within its interval, in ms, which spreads scrapes over time. `seed` identifies the
- * server, so that two servers scrape the same target at different times.
+ * Returns a target's fixed offset within its interval, in ms, which spreads scrapes over time. Unlike in Prometheus, it
+ * is the same on every server, because a rule group can move to another store, which must have seen the same (ADR 58).
  */
-export function getScrapeOffsetMs(id: string, intervalMs: number, seed: string): number {
-  return Number(BigInt(`0x${fnv1a64Hex(seed + id)}`) % BigInt(intervalMs));
+export function getScrapeOffsetMs(id: string, intervalMs: number): number {
+  return Number(BigInt(`0x${fnv1a64Hex(id)}`) % BigInt(intervalMs));
 }
 
 /** Returns the first scheduled scrape time after `nowMs`, for a target whose offset in the interval is `phaseMs`. */

@@ -28,7 +28,7 @@ function start(maxSeries = Infinity, log: Log = nullLog): void {
   targets = new FakeTargets(clock);
   registry = new MetricsRegistry(false);
   const http = { clock, userAgent: 'test', environment: {} };
-  service = new ScrapeService('', sink, new MetricMetadata(), http, registry, log, targets.open);
+  service = new ScrapeService(sink, new MetricMetadata(), http, registry, log, targets.open);
 }
 
 beforeEach(() => start());

@@ -35,8 +35,6 @@ export interface LoopContext {
   readonly clock: Clock;
   readonly log: Log;
   readonly metrics: ScrapeMetrics;
-  /** The server's seed for `getScrapeOffsetMs`. */
-  readonly seed: string;
 }
 
 /** Scrapes one target on its schedule. */
@@ -62,9 +60,9 @@ export class TargetLoop {
     private readonly job: JobScraping,
     private readonly context: LoopContext,
   ) {
-    const { clock, log, seed } = context;
+    const { clock, log } = context;
     const { id, intervalMs, url } = target;
-    this.plannedMs = firstScrapeMs(getScrapeOffsetMs(id, intervalMs, seed), intervalMs, clock.nowMs());
+    this.plannedMs = firstScrapeMs(getScrapeOffsetMs(id, intervalMs), intervalMs, clock.nowMs());
     const ownLog = log.child({ target: hideUrlSecrets(url) });
     this.failure = createFailureLog(ownLog);
     this.rejectedSeries = createFailureLog(ownLog);

@@ -81,7 +81,7 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
   registry.beforeScrape(() => forwarding.observe());
   await applyForwarding(config);
 
-  const scraping = new ScrapeService(options.hostname, store, metadata, http, registry, log, (job, clientOptions) =>
+  const scraping = new ScrapeService(store, metadata, http, registry, log, (job, clientOptions) =>
     job.isSelf ? createSelfFetcher(callMain) : new ScrapeClient(job, clientOptions),
   );
   let selfUrls: readonly string[] = [];
