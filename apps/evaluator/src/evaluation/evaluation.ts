@@ -14,7 +14,7 @@ import type { RuleBudget } from '../state/rule-budget';
 import type { RecordedSeries } from '../state/rule-series';
 import type { KeptAlerts, RuleHealth, RuleProblem } from '../state/rule-state-codec';
 import type { EvaluationOptions } from './evaluation-options';
-import type { QueryFailureListener } from './group-evaluator.service';
+import type { Supervision } from './group-evaluator.service';
 
 /** The context of one evaluation of a rule group, which all its rules share. */
 export interface GroupEvaluation {
@@ -36,7 +36,7 @@ export interface GroupEvaluation {
   readonly results?: ReadonlyMap<Rule, DatasourceResult>;
   /** Called when a missing-data check starts for `rule`, so that the group's next rules needn't wait for the check. */
   readonly onDataCheck?: (rule: Rule) => void;
-  readonly onQueryFailed?: QueryFailureListener | undefined;
+  readonly supervision?: Supervision | undefined;
 }
 
 /** The alerts and recorded series of a group's rules before an evaluation. */

@@ -7,6 +7,7 @@ import type { ActiveFiles } from '../config/evaluator-files.loader';
 import type { Datasource } from '../datasource/datasource';
 import { ClaimOrderService } from '../evaluation/scheduling/claim-order.service';
 import type { RuleGroup } from '../rules/rule-group';
+import { NO_OUTAGE, type OutageMode } from '../state/outage-mode';
 
 interface ReplicaSetup {
   readonly name: string;
@@ -27,9 +28,11 @@ export function aReplica({ name, live, datasource, groups, clock }: ReplicaSetup
       return encodeHealth(published.health);
     },
   };
-  const instances = { self, live: () => [self, ...live().filter((other) => other.name !== name)] };
+  const outage = { ...NO_OUTAGE } as OutageMode;
+  const listOthers = () => (outage.isInOutageMode ? [] : live().filter((other) => other.name !== name));
+  const instances = { self, live: () => [self, ...listOthers()] };
   const config = { scraping: { configs: [{ intervalMs: 15_000, timeoutMs: 10_000 }] } };
   const active = { groups, config } as unknown as ActiveFiles;
-  const health = new ReplicaHealthService(published, instances, datasource, active, clock, nullLog);
-  return { self, published, health, order: new ClaimOrderService(instances, health, clock) };
+  const health = new ReplicaHealthService(published, instances, outage, datasource, active, clock, nullLog);
+  return { self, published, outage, health, order: new ClaimOrderService(instances, health, clock) };
 }

@@ -21,6 +21,7 @@ import type { ActiveRules } from '../rules/active-rules';
 import type { EvaluatorMetrics } from '../rules/metrics/evaluator.metrics';
 import type { AlertSender } from '../sending/alerts-to-send';
 import type { GroupStatesService } from '../state/group-states.service';
+import { NO_OUTAGE, type OutageMode } from '../state/outage-mode';
 
 /** What a test supplies in place of the modules that `EvaluationModule` imports. */
 export interface EvaluatorSetup {
@@ -35,6 +36,7 @@ export interface EvaluatorSetup {
   readonly log: Log;
   readonly scrapePools?: RemovedJobs | undefined;
   readonly instances?: InstanceRegistry | undefined;
+  readonly outage?: OutageMode | undefined;
   readonly history?: EvaluationHistory;
   /** Whether alerts are restored from `ALERTS_FOR_STATE`, which causes further queries. Defaults to true. */
   readonly restoresFromSeries?: boolean;
@@ -46,7 +48,15 @@ export function assembleEvaluator(setup: EvaluatorSetup): GroupEvaluator {
   const { scrapePools = NO_REMOVED_JOBS, history = new EvaluationHistory(), restoresFromSeries = true } = setup;
   const instances = setup.instances ?? new SingleInstanceRegistry({ name: 'test', address: '' });
   const missingAlerts = new MissingAlertService(datasource, scrapePools, active, options, clock);
-  const system = new SystemDatasource(active, states, datasource, scrapePools, instances, clock);
+  const system = new SystemDatasource(
+    active,
+    states,
+    datasource,
+    scrapePools,
+    instances,
+    setup.outage ?? NO_OUTAGE,
+    clock,
+  );
   const rules = new RunRulesService(
     new EvaluateRuleService(datasource, missingAlerts, active, options, metrics, clock, log),
     new SystemRuleEvaluator(system, active, options, metrics, clock, log),

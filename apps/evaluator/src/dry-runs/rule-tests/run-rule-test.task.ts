@@ -32,6 +32,7 @@ import type { AlertSender } from '../../sending/alerts-to-send';
 import { NO_ALERTS } from '../../state/alert-state';
 import { DiskRuleStateStore } from '../../state/disk-rule-state.store';
 import { type GroupState, GroupStatesService } from '../../state/group-states.service';
+import { NO_OUTAGE } from '../../state/outage-mode';
 import { NEVER_ABORTED } from '../never-aborted';
 import { compareAlerts, compareSamples, type RuleTestFailure } from './compare-results';
 import { explainMissingAlert } from './explain-missing-alert.service';
@@ -159,7 +160,7 @@ class RuleTestRunner {
     const instances = new SingleInstanceRegistry({ name: 'test', address: '' });
     const metrics = new EvaluatorMetrics();
     const missingAlerts = new MissingAlertService(datasource, NO_REMOVED_JOBS, active, options, clock);
-    const system = new SystemDatasource(active, states, datasource, NO_REMOVED_JOBS, instances, clock);
+    const system = new SystemDatasource(active, states, datasource, NO_REMOVED_JOBS, instances, NO_OUTAGE, clock);
     const rules = new RunRulesService(
       new EvaluateRuleService(datasource, missingAlerts, active, options, metrics, clock, nullLog),
       new SystemRuleEvaluator(system, active, options, metrics, clock, nullLog),

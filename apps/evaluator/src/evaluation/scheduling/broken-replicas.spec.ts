@@ -54,11 +54,18 @@ class Cluster {
         return { total: 20, up: 20 - down, down, longestDown: [], scrapedAt: null };
       },
     };
-    const { self, published, health, order } = aReplica({ name, live: () => this.live, datasource, groups, clock });
+    const { self, published, outage, health, order } = aReplica({
+      name,
+      live: () => this.live,
+      datasource,
+      groups,
+      clock,
+    });
     const { service, metrics } = anEvaluator({ clock, store, sender, datasource });
     this.live.push(self);
     health.start();
-    await new GroupSchedulerService(this.queue, order, service, metrics, clock, nullLog).apply(groups);
+    const scheduler = new GroupSchedulerService(this.queue, order, service, metrics, clock, nullLog);
+    await scheduler.apply(groups);
     const countEvaluations = async () => {
       const { values } = await metrics.all.evaluations.get();
       return values.reduce((sum, { value }) => sum + value, 0);
@@ -69,7 +76,7 @@ class Cluster {
       await clock.advance(ms);
       return (await countEvaluations()) > before;
     };
-    return Object.assign(network, { published, evaluatesWithin });
+    return Object.assign(network, { published, outage, scheduler, evaluatesWithin });
   }
 
   /** Counts the groups that have sent this alert as firing. */
@@ -214,6 +221,30 @@ describe('an evaluator with a built-in metrics store', () => {
     one.respond = () => 'works';
     expect(await one.evaluatesWithin(MINUTE)).toBe(true);
     expect(cluster.listResolved()).toEqual([]);
+  });
+
+  it("resolves nothing in outage mode while it can't scrape", async () => {
+    const { cluster, one, other } = await startPair();
+    one.targetsDown = 10;
+    one.respond = () => 'is empty';
+    await cluster.clock.advance(MINUTE);
+    await other.scheduler.stop();
+    Object.assign(one.outage, { isAvailable: false, isInOutageMode: true });
+    expect(await one.evaluatesWithin(MINUTE)).toBe(true);
+    expect(one.published.fault).not.toBeNull();
+    expect(cluster.listResolved()).toEqual([]);
+
+    one.targetsDown = 0;
+    await cluster.clock.advance(10 * SECOND);
+    expect(cluster.listResolved()).not.toEqual([]);
+  });
+
+  it('reports no fault if targets go down together with Redis', async () => {
+    const { cluster, one } = await startPair();
+    one.targetsDown = 10;
+    Object.assign(one.outage, { isAvailable: false });
+    await cluster.clock.advance(MINUTE);
+    expect(one.published.fault).toBeNull();
   });
 
   it('keeps its groups if it misses only a few targets', async () => {

@@ -112,7 +112,7 @@ describe('listCandidates', () => {
     [false, 'old'],
     [true, 'new'],
   ])('prefers a new store to one that misses targets only once that is confirmed (%s)', (isConfirmed, name) => {
-    const health = encodeHealth({ ...HEALTHY, shortfall: { sinceMs: 99 * HOUR_MS, isConfirmed } });
+    const health = encodeHealth({ ...HEALTHY, shortfall: { sinceMs: 99 * HOUR_MS, reachedAtStart: 0, isConfirmed } });
     const instances = [
       { name: 'old', address: '', details: health },
       { name: 'new', address: '', details: { [METRICS_SINCE]: String(99 * HOUR_MS) } },
