@@ -3,11 +3,12 @@ import { TimelineModule } from '../../storage/timeline/timeline.module';
 import { FailedNotificationsController } from './failed-notifications.controller';
 import { FailedNotificationRequestsService } from './failed-notification-requests.service';
 import { FailedNotificationsService } from './failed-notifications.service';
+import { MissedFailoversService } from './missed-failovers.service';
 
 /** Lists the notifications that could not be delivered, and retries or dismisses them. */
 @Module({
   imports: [TimelineModule],
   controllers: [FailedNotificationsController],
-  providers: [FailedNotificationsService, FailedNotificationRequestsService],
+  providers: [FailedNotificationsService, FailedNotificationRequestsService, MissedFailoversService],
 })
 export class FailedNotificationsModule {}

@@ -1,6 +1,8 @@
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import type { StateConnection } from '../../storage/cluster/state-connection';
 import { toFailedNotificationId } from '../../storage/notifications/notification-log';
 import { BUSY, DELIVERED, DeliveryFixture } from '../delivery/testing/delivery-fixture';
+import { MissedFailoversService } from './missed-failovers.service';
 
 const KEY = 'team/webhook/0';
 const NAME = 'team by webhook';
@@ -147,5 +149,26 @@ describe('FailedNotificationsService', () => {
       `failed notification to ${NAME} retried`,
       `failed notification to ${NAME} dismissed`,
     ]);
+  });
+});
+
+describe('MissedFailoversService', () => {
+  it('retries once what failed while its notifier was cut off from Redis, and nothing else', async () => {
+    const status = { phase: 'shared', isAvailable: true };
+    const connection = { status: () => status } as StateConnection;
+    const missed = new MissedFailoversService(connection, fixture.failedNotifications, fixture.clock);
+    missed.start();
+    onTestFinished(() => missed.stop());
+    await rejectAlerts('before');
+    status.isAvailable = false;
+    await rejectAlerts('during');
+    await fixture.clock.advance(20_000);
+    expect(fixture.attempts).toHaveLength(2);
+
+    status.isAvailable = true;
+    await fixture.clock.advance(6_000);
+    await rejectAlerts('after');
+    await fixture.clock.advance(MINUTE_MS);
+    expect(fixture.summaries()).toEqual(['firing before', 'firing during', 'firing during', 'firing after']);
   });
 });

@@ -56,9 +56,10 @@ export class FailoverService {
     const untried = listUntried(pending, this.peers.list());
     const isRejected = isRejectedEverywhere(pending.failover);
     // A notifier that is waiting for its own limit takes the notification afterward, however long that is. One that the
-    // receiver has paused may be the broken one, so it is worth waiting for only if a retry here is pointless.
-    const isAwaited = ({ limited, paused }: Peer): boolean =>
-      limited.includes(partition) || (isRejected && paused.includes(partition));
+    // receiver has paused, or that is catching up with Redis, may be the broken one. It is worth waiting for only if a
+    // retry here is pointless.
+    const isAwaited = ({ limited, paused, isCatchingUp = false }: Peer): boolean =>
+      limited.includes(partition) || (isRejected && (isCatchingUp || paused.includes(partition)));
     if (untried.some(isAwaited)) return { kind: 'yield' };
     if (untried.length > 0 && yields < MAX_YIELDS) {
       this.countYield(key, yields + 1);

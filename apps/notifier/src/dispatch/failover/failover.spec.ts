@@ -130,6 +130,18 @@ describe('a notification in a cluster', () => {
     expect(cluster.story()).toEqual(['a fails at 0', 'b fails at 10', 'b delivers at 15']);
   });
 
+  it.each([
+    ['waits for a notifier that is catching up with Redis after a rejection', REVOKED, 'b delivers at 18'],
+    ["doesn't wait for a notifier that is catching up with Redis after a 503", BUSY, 'a delivers at 5'],
+  ])('%s', async (_, response, delivery) => {
+    const cluster = startCluster({ a: [response, DELIVERED], b: [DELIVERED] });
+    cluster.catchingUp.add('b');
+    await fireAndWait(cluster, 1, 19.5);
+    cluster.catchingUp.clear();
+    await cluster.clock.advance(5_000);
+    expect(cluster.story()).toEqual(['a fails at 0', delivery]);
+  });
+
   it('stays no longer than 15 s with a notifier that is known to hang', async () => {
     const cluster = startCluster({ a: [HANGS], b: [DELIVERED, DELIVERED, BUSY, BUSY, DELIVERED] });
     await fireAndWait(cluster, 2, 40);

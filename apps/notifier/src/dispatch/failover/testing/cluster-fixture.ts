@@ -19,6 +19,8 @@ export class ClusterFixture extends DeliveryFixture {
   readonly requests: { notifier: string; startS: number; isDelivered: boolean; sequence: number; alerts: number }[] =
     [];
   readonly notifiers = new Map<string, Dispatch>();
+  /** The names of the notifiers that take no work, and say that they are catching up with Redis. */
+  readonly catchingUp = new Set<string>();
 
   /** Starts a notifier whose requests get these responses, the last one repeatedly. Without any, it takes no work. */
   join(name: string, responses: readonly Response[]): void {
@@ -34,7 +36,7 @@ export class ClusterFixture extends DeliveryFixture {
     };
     const listPeers = () =>
       [...notifiers].flatMap(([other, { failover }]) =>
-        other === name ? [] : { name: other, ...failover.getReport() },
+        other === name ? [] : { name: other, ...failover.getReport(), isCatchingUp: this.catchingUp.has(other) },
       );
     const dispatch = createDispatch({
       state: this,
@@ -58,7 +60,7 @@ export class ClusterFixture extends DeliveryFixture {
       nowMs: () => clock.nowMs(),
       setTimer: (ms: number, run: () => void) => clock.setTimer(ms + lagMs, run),
     };
-    this.startRunners(dispatch, lagging);
+    this.startRunners(dispatch, lagging, () => !this.catchingUp.has(name));
   }
 
   /** Returns each request as, for example, `a fails at 0`. */
