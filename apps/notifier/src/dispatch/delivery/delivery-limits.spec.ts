@@ -41,7 +41,8 @@ async function storePending(groupId: string): Promise<void> {
     },
   };
   const record = { ...NO_RECORD, sequence: nowMs, pending };
-  const arms = [{ partition: KEY, id: groupId, dueMs: getDeliveryDueMs(record, [], nowMs), mode: 'earlier' as const }];
+  const dueMs = getDeliveryDueMs(record, notification.alerts, nowMs);
+  const arms = [{ partition: KEY, id: groupId, dueMs, mode: 'earlier' as const }];
   await fixture.records.write([
     { groupId, fence: null, changes: [{ integration: KEY, expectedRevision: 0, record }], arms },
   ]);

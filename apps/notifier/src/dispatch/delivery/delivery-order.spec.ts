@@ -39,17 +39,18 @@ describe('getFloodPlace', () => {
 describe('getDeliveryDueMs', () => {
   const withPending = (fields: Partial<PendingNotification>): NotificationRecord => ({
     ...NO_RECORD,
+    lastNotified: { sequence: 1, atMs: 0, firing: ['known'], resolved: [] },
     pending: { reason: 'new alerts added', attempts: 0, ...fields } as PendingNotification,
   });
-  const anAlert = (severity: string, endsAtMs = 0) => ({ labels: { severity }, endsAtMs });
+  const anAlert = (severity: string, endsAtMs = 0) => ({ fingerprint: 'known', labels: { severity }, endsAtMs });
   const first = withPending({ reason: 'first notification' });
 
   it('orders notifications by their kind, by whether their name floods, and then by severity', () => {
     const pages = [first, withPending({ loudness: 'call' })];
     const followUps = [
       withPending({}),
-      withPending({ reason: 'first notification', attempts: 1 }),
-      { ...first, lastFailed: {} as NotificationRecord['lastFailed'] },
+      withPending({ attempts: 1 }),
+      { ...first, lastNotified: null, lastFailed: {} as NotificationRecord['lastFailed'] },
     ];
     const updates = [withPending({ loudness: 'quiet' })];
     const flood = { rangeMs: 86_400_000, delayMs: 86_400_000 };
@@ -80,6 +81,16 @@ describe('getDeliveryDueMs', () => {
     const newPageMs = getDeliveryDueMs(first, [anAlert('critical')], hours * 3_600_000);
     expect(getDeliveryDueMs(record, alerts, 0, lastPlace)).toBeLessThan(newPageMs);
   });
+
+  it.each([undefined, { rangeMs: 86_400_000, delayMs: 86_400_000 }])(
+    'puts a retry between the first notifications of its own and the next severity, in the flood %j',
+    (flood) => {
+      const retry = { ...withPending({ reason: 'first notification', attempts: 1 }), lastNotified: null };
+      const dueMs = getDeliveryDueMs(retry, [anAlert('critical')], 0, flood);
+      expect(dueMs).toBeGreaterThan(getDeliveryDueMs(first, [anAlert('critical')], 0, flood));
+      expect(dueMs).toBeLessThan(getDeliveryDueMs(first, [anAlert('error')], 0, flood));
+    },
+  );
 
   it('counts a resolved alert only if none is firing', () => {
     const getDueMs = (...alerts: ReturnType<typeof anAlert>[]) => getDeliveryDueMs(withPending({}), alerts, 0);
@@ -197,6 +208,22 @@ describe('an integration at its limit', () => {
       await fixture.send([{ alertname: 'Name0', pod: 'urgent', severity: 'page' }]);
       await fixture.clock.advance(6_000);
       expect(fixture.attempts[sent]?.notification.groupLabels['pod']).toBe('urgent');
+    },
+  );
+
+  it.each([25, 1])(
+    'sends and retries a page that joins a notified group before warnings of %i names',
+    async (names) => {
+      begin(ONE_IN_FIVE_SECONDS, { groupIntervalMs: 30_000 });
+      const group = { alertname: 'Name0', pod: 'urgent' };
+      const failures = [BUSY];
+      fixture.answer = async ({ alerts }) => (alerts.length === 1 ? DELIVERED : (failures.pop() ?? DELIVERED));
+      await fixture.send([group]);
+      await fixture.clock.advance(2_000);
+      await fixture.send(listPods(200).map(({ pod }, n) => ({ alertname: `Name${n % names}`, pod })));
+      await fixture.send([{ ...group, severity: 'page' }]);
+      await fixture.clock.advance(45_000);
+      expect(fixture.attempts.filter(({ notification }) => notification.alerts.length === 2)).toHaveLength(2);
     },
   );
 

@@ -1,7 +1,7 @@
 // Decides in which order an integration at its limit sends the notifications that are waiting (ADR 54).
 import { addCount } from '@tocsin/common/collections';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
-import { getTopSeverityRank, SEVERITIES } from '@tocsin/labels/severity';
+import { getSeverityRank, getTopSeverityRank, SEVERITIES } from '@tocsin/labels/severity';
 import {
   isNotifiedAsFiring,
   type NotificationRecord,
@@ -57,6 +57,8 @@ interface FloodPlace {
   readonly delayMs: number;
 }
 
+type RankedAlert = Pick<NotifiedAlert, 'fingerprint' | 'labels' | 'endsAtMs'>;
+
 const NO_FLOOD: FloodPlace = { rangeMs: 0, delayMs: 0 };
 
 /**
@@ -99,24 +101,39 @@ function estimateGroupsOfRarestName(
  *
  * 1. Canceled notifications, because they need no request and block their group until they are cleared.
  * 2. Pages and first notifications of rare names.
- * 3. Follow-ups of rare names, such as repeats and retries. The first few pages of a critical flood go before them.
+ * 3. Follow-ups of rare names, such as repeats. The first few pages of a critical flood go before them.
  * 4. Pages and first notifications of floods.
  * 5. Follow-ups of floods, so that none of them delays another group's first notification.
  * 6. Updates to people on call, first those of rare names.
  *
  * Within each kind, the most severe of the notification's `alerts` decides. Resolved alerts count only if none is
- * firing. Nothing waits forever, because the due times of new deliveries advance with the clock.
+ * firing. A follow-up that raises its group's severity stands right behind the first notifications of that severity.
+ * Nothing waits forever, because the due times of new deliveries advance with the clock.
  */
 export function getDeliveryDueMs(
   record: NotificationRecord,
-  alerts: readonly Pick<NotifiedAlert, 'labels' | 'endsAtMs'>[],
+  alerts: readonly RankedAlert[],
   nowMs: number,
   flood = NO_FLOOD,
 ): number {
   if (record.pending === null) return nowMs - 2 * PRIORITY_MS;
   const firing = alerts.filter(isNotifiedAsFiring);
   const rank = getTopSeverityRank(firing.length > 0 ? firing : alerts);
-  return nowMs - PRIORITY_MS + getOffsetMs(record, rank, flood);
+  const frontMs = nowMs - PRIORITY_MS;
+  if (isPageOrFirst(record) || !raisesSeverity(record, firing, rank)) return frontMs + getOffsetMs(record, rank, flood);
+  if (flood.rangeMs === 0) return frontMs + (rank + 0.5) * SEVERITY_STEP_MS;
+  return frontMs + FLOOD_PAGES_MS + (rank + 1) * FLOOD_SEVERITY_STEP_MS;
+}
+
+/**
+ * Returns whether the receiver knows of no firing alert in the group that is as severe as `rank`. That is the case when a
+ * critical alert joins warnings, or when a first notification is retried. It is false once a notification has been given
+ * up, so that groups that always fail can't keep the others waiting.
+ */
+function raisesSeverity(record: NotificationRecord, firing: readonly RankedAlert[], rank: number): boolean {
+  if (firing.length === 0 || record.lastFailed !== null || record.pending?.loudness === 'quiet') return false;
+  const notified = new Set(record.lastNotified?.firing);
+  return !firing.some((alert) => notified.has(alert.fingerprint) && getSeverityRank(alert) === rank);
 }
 
 /** Returns how far a pending notification stands behind a critical page of a rare name. */
