@@ -3,6 +3,7 @@ import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Log } from '@tocsin/common/log/log';
 import { Clock, type Timer } from '@tocsin/common/time/clock';
 import type { Alert } from '@tocsin/labels/alert';
+import { ActiveDispatch } from '../dispatch/active-dispatch';
 import { AlertStore } from '../storage/alerts/alert-store';
 import { DowntimeRecoveryService } from '../storage/alerts/downtime-recovery.service';
 import { getBudgetBytes, MemoryOptions } from '../storage/alerts/memory-budget';
@@ -36,12 +37,14 @@ export class KeptAlertsService {
     options: MemoryOptions,
     private readonly intake: MemoryBudgetService,
     alertStore: AlertStore,
+    active: ActiveDispatch,
     private readonly connection: StateConnection,
     downtime: DowntimeRecoveryService,
     private readonly clock: Clock,
     private readonly log: Log,
   ) {
-    this.kept = new KeptAlerts(alertStore.alerts, getBudgetBytes(options.heapLimitBytes) * BUDGET_SHARE);
+    const listReceivers = (alert: Alert) => active.groups.listGroupsForAlert(alert).map(({ route }) => route.receiver);
+    this.kept = new KeptAlerts(alertStore.alerts, listReceivers, getBudgetBytes(options.heapLimitBytes) * BUDGET_SHARE);
     // A flush would report an alert as resolved if its refresh is still waiting here.
     downtime.holdWhile(() => this.kept.size > 0);
   }

@@ -10,10 +10,10 @@ const message = (alertname: string, id = 0, changes: Partial<Alert> = {}): Alert
 const hundred = (alertname: string, changes: Partial<Alert> = {}): Alert[] =>
   Array.from({ length: 100 }, (_, id) => message(alertname, id, changes));
 
-/** Has room for about ten new alerts. */
-function setUp(stored: readonly Alert[] = []) {
+/** By default, has room for about ten new alerts. */
+function setUp(stored: readonly Alert[] = [], maxBytes = 10_000) {
   const view = new Map(stored.map((alert) => [alert.fingerprint, { ...alert, version: 1, settledIn: [] }]));
-  const kept = new KeptAlerts(view, 10_000);
+  const kept = new KeptAlerts(view, ({ labels }) => [labels['team'] ?? 'default'], maxBytes);
   const add = (alert: Alert) => kept.add(alert, { sender: 'a', atMs: alert.updatedAtMs }, NOW_MS);
   return { kept, add, list: () => kept.listBatches().flatMap(({ alerts }) => alerts) };
 }
@@ -49,6 +49,12 @@ describe('KeptAlerts', () => {
     expect(add(message('Other'))).toBe(true);
     for (const alert of [...accepted, message('Other')]) kept.removeUpTo(alert, NOW_MS);
     expect(hundred('Storm').filter(add)).toHaveLength(accepted.length);
+  });
+
+  it("keeps another receiver's alert that has the name of a flood", () => {
+    const { add } = setUp([], 80_000);
+    expect(hundred('Flood').every(add)).toBe(false);
+    expect(add(anAlertWith({ alertname: 'Flood', team: 'shop' }, { endsAtMs: 2 * NOW_MS }))).toBe(true);
   });
 
   it('resolves a kept alert even if the texts of its resolution are too large', () => {

@@ -23,8 +23,20 @@ interface KeptMessage {
   /** The arrival of the alert's first kept message, from which `group_wait` counts. */
   readonly arrival: Arrival;
   /** Null if the message shares its texts with the stored alert. */
-  readonly charge: { readonly allowance: Allowance; readonly bytes: number } | null;
+  readonly charge: Charge | null;
 }
+
+/** The memory that a message takes, and what it counts toward. */
+interface Charge {
+  readonly allowance: Allowance;
+  readonly bytes: number;
+  readonly name: string;
+  /** The alert name together with the alert's receivers. */
+  readonly routedName: string;
+}
+
+/** The share of the free memory that each receiver may still use for an alert name that floods. */
+const RECEIVER_SHARE = 1 / 16;
 
 /**
  * The latest message for each alert that couldn't be stored (ADR 59).
@@ -40,6 +52,7 @@ export class KeptAlerts {
 
   constructor(
     private readonly stored: Pick<AlertView, 'get'>,
+    private readonly listReceivers: (alert: Alert) => readonly string[],
     maxBytes: number,
   ) {
     this.forNewAlerts = new Allowance(maxBytes);
@@ -58,7 +71,7 @@ export class KeptAlerts {
     this.delete(fingerprint);
     const fitted = this.fit(alert, previous, nowMs);
     if (fitted === null) return false;
-    fitted.charge?.allowance.add(alert, fitted.charge.bytes);
+    fitted.charge?.allowance.add(fitted.charge);
     const isStillFiring = previous !== undefined && !isResolved(previous.alert, nowMs);
     this.messagesByFingerprint.set(fingerprint, { ...fitted, arrival: isStillFiring ? previous.arrival : arrival });
     return true;
@@ -90,35 +103,42 @@ export class KeptAlerts {
     const stored = this.stored.get(alert.fingerprint);
     if (stored !== undefined && hasSameTexts(alert, stored)) return { alert: shareTexts(alert, stored), charge: null };
     const allowance = stored === undefined && !isResolved(alert, nowMs) ? this.forNewAlerts : this.forOthers;
-    const bytes = estimateAlertBytes(alert);
-    if (allowance.hasRoom(alert, bytes)) return { alert, charge: { allowance, bytes } };
+    const name = readAlertName(alert.labels);
+    const routedName = [name, ...this.listReceivers(alert)].join('\n');
+    const charge = { allowance, bytes: estimateAlertBytes(alert), name, routedName };
+    if (allowance.hasRoom(charge)) return { alert, charge };
     if (stored !== undefined) return { alert: shareTexts(alert, stored), charge: null };
     return previous === undefined ? null : { alert: shareTexts(alert, previous.alert), charge: previous.charge };
   }
 
   private delete(fingerprint: string): void {
     const kept = this.messagesByFingerprint.get(fingerprint);
-    kept?.charge?.allowance.add(kept.alert, -kept.charge.bytes);
+    kept?.charge?.allowance.add({ ...kept.charge, bytes: -kept.charge.bytes });
     this.messagesByFingerprint.delete(fingerprint);
   }
 }
 
-/** An amount of memory of which one alert name can take only two thirds, so that its flood leaves room for others. */
+/**
+ * An amount of memory in which a flood of one alert name stops at two thirds. That leaves room for other names, and for
+ * other receivers' alerts with the same name.
+ */
 class Allowance {
   private readonly bytesByName = new Map<string, number>();
+  private readonly bytesByRoutedName = new Map<string, number>();
 
   constructor(private freeBytes: number) {}
 
-  hasRoom({ labels }: Alert, bytes: number): boolean {
-    const usedBytes = this.bytesByName.get(readAlertName(labels)) ?? 0;
-    return usedBytes + bytes <= 2 * (this.freeBytes - bytes);
+  hasRoom({ name, routedName, bytes }: Charge): boolean {
+    const freeBytes = this.freeBytes - bytes;
+    if ((this.bytesByName.get(name) ?? 0) + bytes <= 2 * freeBytes) return true;
+    return (this.bytesByRoutedName.get(routedName) ?? 0) + bytes <= RECEIVER_SHARE * freeBytes;
   }
 
   /** Counts bytes as used. Negative bytes are released. */
-  add({ labels }: Alert, bytes: number): void {
-    const name = readAlertName(labels);
+  add({ name, routedName, bytes }: Charge): void {
     this.freeBytes -= bytes;
     if (addCount(this.bytesByName, name, bytes) === 0) this.bytesByName.delete(name);
+    if (addCount(this.bytesByRoutedName, routedName, bytes) === 0) this.bytesByRoutedName.delete(routedName);
   }
 }
 

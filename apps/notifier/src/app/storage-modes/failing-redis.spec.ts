@@ -77,7 +77,7 @@ async function startNotifier(redis: FailingRedis, clock: FakeClock) {
   const downtime = new DowntimeRecoveryService(alertStore, liveness, rows, platform, clock, log, connection);
   const store = new IngestAlertsService(alertStore, active, clock, NO_TIMELINE, undefined, downtime);
   const memory = { heapLimitBytes: 2 ** 30 };
-  const intake = new KeptAlertsService(memory, store as never, alertStore, connection, downtime, clock, log);
+  const intake = new KeptAlertsService(memory, store as never, alertStore, active, connection, downtime, clock, log);
   mode.start();
   onTestFinished(() => mode.stop());
   await downtime.start();
