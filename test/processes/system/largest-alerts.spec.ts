@@ -1,3 +1,6 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { integrationKinds } from '@tocsin/notifier/receivers/integration-kinds';
 import { afterAll, describe, expect, it } from 'vitest';
 import { everyKind } from '../../in-process/support/every-kind';
@@ -59,6 +62,25 @@ describe.concurrent('a notifier with a small heap', () => {
     notifier.writeConfig(toConfig(receiver));
     await notifier.reload();
     await expectDeliveries(notifier, receiver);
+  });
+
+  it('keeps many long requests open to a receiver that never responds', async ({ onTestFinished }) => {
+    let requests = 0;
+    const server = createServer((request) => request.resume().on('end', () => requests++)).listen(0, '127.0.0.1');
+    onTestFinished(() => server.close().closeAllConnections());
+    await once(server, 'listening');
+    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const payload = { text: '{{ .CommonAnnotations.summary }}' };
+    const config = toConfig({ name: 'team', webhook_configs: [{ url, payload }] });
+    const notifier = await started.add(await startNotifier({ config, env }));
+    const alerts = Array.from({ length: 100 }, (_, at) => ({
+      labels: { alertname: `Long${at}` },
+      annotations: { summary: LONG_TEXT.slice(0, 120_000) },
+    }));
+    expect((await postBody(notifier.url, JSON.stringify(alerts))).status).toBe(200);
+    const hasCrashed = () => notifier.process.output.includes('out of memory');
+    await waitFor('all requests', () => hasCrashed() || requests >= alerts.length, { limitMs: 150_000 });
+    expect(hasCrashed()).toBe(false);
   });
 
   it('accepts a request whose unknown fields would fill the heap', async () => {

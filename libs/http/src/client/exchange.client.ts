@@ -11,7 +11,7 @@ import { wasIdle } from './undici.client';
 /** A large request body, which needn't be in memory as a whole. */
 export interface ChunkedBody {
   readonly totalBytes: number;
-  /** Returns the same chunks at every call, because a redirect sends the body again. */
+  /** Returns the same chunks at every call, because a redirect sends the body again. No secret spans two chunks. */
   readChunks(): Iterable<Uint8Array>;
 }
 

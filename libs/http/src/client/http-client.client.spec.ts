@@ -392,6 +392,17 @@ describe('HttpClient, on redirects,', () => {
     for (const name of ['authorization', 'x-secret', 'cookie']) expect(other.only.headers).not.toHaveProperty(name);
   });
 
+  it.each([
+    ['key=s3cret-key', 0],
+    ['no key', 1],
+  ])('sends a body in chunks to another host only if it has no secret: %s', async (text, count) => {
+    const other = await peerThat();
+    const redirecting = await peerThat(redirect(307, () => other.origin('localhost')));
+    const body = { totalBytes: text.length, readChunks: () => [Buffer.from(text)] };
+    await clientWith().post(`${redirecting.origin()}/hook`, { body, secrets: ['s3cret-key'] });
+    expect(other.requests).toHaveLength(count);
+  });
+
   it('sends credentials also to another port of the same host', async () => {
     const secrets = ['s3cret-key'];
     const other = await peerThat();
