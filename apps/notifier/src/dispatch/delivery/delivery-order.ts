@@ -101,7 +101,8 @@ function estimateGroupsOfRarestName(
  *
  * 1. Canceled notifications, because they need no request and block their group until they are cleared.
  * 2. Pages and first notifications of rare names.
- * 3. Follow-ups of rare names, such as repeats. The first few pages of a critical flood go before them.
+ * 3. Follow-ups of rare names, such as repeats. They overlap with the first pages of a critical flood, so that busy
+ *    groups can't hold that flood up.
  * 4. Pages and first notifications of floods.
  * 5. Follow-ups of floods, so that none of them delays another group's first notification.
  * 6. Updates to people on call, first those of rare names.

@@ -24,6 +24,9 @@ import { addUnfinished } from './unfinished-attempts';
  */
 const FLUSH_AFTER_DROP_MS = 1_000;
 
+/** How long a large notification waits if its integration is busy with other large ones. */
+const POSTPONE_MS = 500;
+
 /**
  * Finishes a delivery: stores and reports its outcome, releases its queue entry, and schedules any flush that has to
  * follow. The methods throw if storage is unavailable.
@@ -153,6 +156,13 @@ export class DeliveryOutcomesService {
     // Schedule it again, because a flush that ran before the write has kept a pending page.
     await this.flushNow(claim.id, nowMs);
     if (result !== 'written') await this.release(claim, nowMs);
+  }
+
+  /** Releases a large notification for which there is no room, so that smaller ones can pass it for a moment. */
+  async postpone(claim: LeasedClaim): Promise<void> {
+    const retryAtMs = this.clock.nowMs() + POSTPONE_MS;
+    await this.release(claim, retryAtMs);
+    this.retries.watchPostponed(claim, retryAtMs);
   }
 
   /** Releases a queue entry without changing its record. It is due again at `nextMs`, or removed if that is null. */

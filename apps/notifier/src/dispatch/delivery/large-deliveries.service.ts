@@ -19,9 +19,6 @@ const MAX_EXCESS_LENGTH = 128 * 1_024;
 /** How many large notifications an integration sends at a time. With two, a request that hangs doesn't block the rest. */
 const MAX_RUNNING = 2;
 
-/** When a large notification is due again if its integration was busy with others. */
-const RETRY_MS = 500;
-
 /** The gap after a large delivery. It is long enough for another alert to be received, flushed, and sent. */
 const GAP_MS = 200;
 
@@ -61,11 +58,6 @@ export class LargeDeliveries {
 
   leave({ partition }: Claim): void {
     if (addCount(this.runningByIntegration, partition, -1) === 0) this.runningByIntegration.delete(partition);
-  }
-
-  /** Returns when to try again if `tryEnter` returned false, in epoch ms. */
-  getRetryMs(): number {
-    return this.clock.nowMs() + RETRY_MS;
   }
 
   /** Resolves when the caller may start rendering. */

@@ -71,7 +71,10 @@ export function decideDeliveryStep(
   const isQueuedPage = pending.calledAtMs !== undefined && wasDelayedByRateLimit(pending, heldBackUntilMs);
   if (isInterrupted(pending, startedAtMs, nowMs) && !isQueuedPage)
     return { kind: 'interrupted', next: { ...record, pending: null }, pending };
-  if (isOverdue(pending, heldBackUntilMs, nowMs)) return { kind: 'expired', next: failPending(record, pending, nowMs) };
+  // Each notifier gets its request in the first attempt. Otherwise, the next flush could start with a broken one again.
+  const isTakingOver = pending.attempts === 0 && (pending.failover?.failures.length ?? 0) > 0;
+  if (isOverdue(pending, heldBackUntilMs, nowMs) && !isTakingOver)
+    return { kind: 'expired', next: failPending(record, pending, nowMs) };
   const sent = sendResolved ? [...firing, ...resolved] : firing;
   if (sent.length === 0) {
     // This counts as delivered, but since nothing was sent, an earlier failed notification is kept.

@@ -100,6 +100,15 @@ export class ScheduleRetryService {
     if (retryAtMs !== null && priorityDueMs !== null) this.waitingRetries.watch(claim, retryAtMs, priorityDueMs);
   }
 
+  /**
+   * Gives a postponed delivery its place back after `retryAtMs`. The wait counts as one for the concurrency limit, so
+   * that neither an escalation nor another notifier gives up on the notification.
+   */
+  watchPostponed(claim: LeasedClaim, retryAtMs: number): void {
+    this.gates.recordFull(claim.partition);
+    this.waitingRetries.watch(claim, retryAtMs, claim.dueMs);
+  }
+
   stop(): void {
     this.isStopping = true;
     this.waitingRetries.stop();

@@ -1,35 +1,18 @@
 import { Injectable } from '@nestjs/common';
 import type { MemberFault } from '@tocsin/api/health';
+import { setNewest } from '@tocsin/common/collections';
 import { Clock } from '@tocsin/common/time/clock';
 import type { Claim } from '@tocsin/state/due-queue/due-queue';
-import type { FailedOutcome } from '../../storage/notifications/delivery';
 import type { Integration } from '../../storage/notifications/integration';
 import type { PendingNotification } from '../../storage/notifications/notification-record';
 import { ActiveDispatch } from '../active-dispatch';
-import { YIELD_MS } from '../delivery/delivery-gate';
 import { DeliveryGates } from '../delivery/delivery-gates.service';
-import { findFailure, getFailoverTimeoutMs, isRejectedEverywhere, listUntried } from './failover';
+import { decideTurn, getFailoverTimeoutMs, type Turn } from './failover';
 import { type EndedRequest, FaultDetector } from './fault-detector';
-import { type Peer, type PeerReport, Peers, type Takeover } from './peers';
-
-/**
- * How often a notifier yields a notification before it concludes that no one will take it, which takes five seconds.
- * Counting leaves out the time in which no one could have taken it, such as a Redis restart.
- */
-const MAX_YIELDS = 5_000 / YIELD_MS;
+import { type PeerReport, Peers, type Takeover } from './peers';
 
 /** The number of notifications whose yields are counted. Beyond it, the count that has been idle longest is dropped. */
 const MAX_COUNTED = 10_000;
-
-/** What a notifier does with a due notification that it has taken from the queue. */
-export type Turn =
-  | { readonly kind: 'send' }
-  /** This notifier has already failed, so it puts the notification back for another. */
-  | { readonly kind: 'yield' }
-  /** No other notifier has taken a rejected notification, so the rejection is final. */
-  | { readonly kind: 'give up'; readonly outcome: FailedOutcome };
-
-const SEND: Turn = { kind: 'send' };
 
 /** Takes turns with the other notifiers at a notification that has failed, and finds out if this notifier is broken. */
 @Injectable()
@@ -49,33 +32,15 @@ export class FailoverService {
   takeTurn({ partition, id }: Claim, pending: PendingNotification): Turn {
     const key = `${partition} ${id}`;
     const yields = this.yieldCounts.get(key) ?? 0;
-    this.yieldCounts.delete(key);
-    const ownFailure = findFailure(pending, this.peers.selfName);
-    if (pending.failover === undefined || ownFailure === undefined) return SEND;
-
-    const untried = listUntried(pending, this.peers.list());
-    const isRejected = isRejectedEverywhere(pending.failover);
-    // A notifier that is waiting for its own limit takes the notification afterward, however long that is. One that the
-    // receiver has paused, or that is catching up with Redis, may be the broken one. It is worth waiting for only if a
-    // retry here is pointless.
-    const isAwaited = ({ limited, paused, isCatchingUp = false }: Peer): boolean =>
-      limited.includes(partition) || (isRejected && (isCatchingUp || paused.includes(partition)));
-    if (untried.some(isAwaited)) return { kind: 'yield' };
-    if (untried.length > 0 && yields < MAX_YIELDS) {
-      this.countYield(key, yields + 1);
-      return { kind: 'yield' };
-    }
-    if (!isRejected) return SEND;
-    return {
-      kind: 'give up',
-      outcome: { kind: 'rejected', reason: ownFailure.reason, message: pending.lastError ?? '' },
-    };
+    const turn = decideTurn(pending, partition, this.peers.selfName, this.peers.list(), yields);
+    if (turn.kind === 'yield') setNewest(this.yieldCounts, MAX_COUNTED, key, turn.yields);
+    else this.yieldCounts.delete(key);
+    return turn;
   }
 
   /** Returns after how long a request is aborted for another notifier. An integration's own timeout replaces that. */
   getTimeoutMs({ key, limits }: Integration, pending: PendingNotification): number {
-    const isBroken = this.faults.isFailing(key) && this.findFault() !== null;
-    return limits.attemptTimeoutMs ?? getFailoverTimeoutMs(pending, this.peers.list(), isBroken);
+    return limits.attemptTimeoutMs ?? getFailoverTimeoutMs(pending, this.peers.list(), this.isBrokenFor(key));
   }
 
   /** Counts a request as evidence for or against a fault of this notifier, and of those that tried before it. */
@@ -94,16 +59,19 @@ export class FailoverService {
 
   /** Returns what this notifier fails to do while the others cover for it. Null if there is no such thing. */
   findFault(): MemberFault | null {
-    const { active, peers, faults, clock } = this;
-    faults.forgetChanged((key) => active.integrations.byKey(key));
-    const isFromSelf = ({ from }: Takeover): boolean => from === peers.selfName;
-    const takenOver = peers.list().flatMap(({ takeovers }) => takeovers.filter(isFromSelf));
-    return faults.findFault(takenOver, clock.nowMs());
+    this.faults.forgetChanged((key) => this.active.integrations.byKey(key));
+    return this.faults.findFault(this.listTakenOver(), this.clock.nowMs());
   }
 
-  private countYield(key: string, count: number): void {
-    this.yieldCounts.set(key, count);
-    const [idlest = key] = this.yieldCounts.keys();
-    if (this.yieldCounts.size > MAX_COUNTED) this.yieldCounts.delete(idlest);
+  /** Returns whether this notifier's failures at one integration are enough to call it broken. */
+  private isBrokenFor(integrationKey: string): boolean {
+    const takenOver = this.listTakenOver().filter(({ integration }) => integration === integrationKey);
+    return takenOver.length > 0 && this.faults.findFault(takenOver, this.clock.nowMs()) !== null;
+  }
+
+  /** Returns what the other notifiers have taken over from this one. */
+  private listTakenOver(): Takeover[] {
+    const { peers } = this;
+    return peers.list().flatMap(({ takeovers }) => takeovers.filter(({ from }) => from === peers.selfName));
   }
 }

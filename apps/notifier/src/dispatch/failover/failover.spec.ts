@@ -155,6 +155,20 @@ describe('a notification in a cluster', () => {
     expect(cluster.events.filter(({ kind }) => kind === 'attempt')).toHaveLength(2);
   });
 
+  it('is taken over even if its deadline has passed by then', async () => {
+    const cluster = startCluster({ a: [REVOKED], b: [takes(14)] }, { maxInFlight: 1, retryForMs: 10_000 });
+    await fireAndWait(cluster, 2, 40);
+    expect(cluster.story()).toEqual(['a fails at 0', 'a fails at 0', 'b delivers at 0', 'b delivers at 14']);
+  });
+
+  it('is not given up while the healthy notifier is busy with other large ones', async () => {
+    const cluster = startCluster({ a: [REVOKED], b: [takes(14)] });
+    const labelSets = Array.from({ length: 12 }, (_, index) => ({ alertname: `Large${index}` }));
+    await cluster.send(labelSets, { annotations: { text: 'x'.repeat(200_000) } });
+    await cluster.clock.advance(100_000);
+    expect(cluster.requests.filter(({ isDelivered }) => isDelivered)).toHaveLength(12);
+  });
+
   it('waits for an explicit timeout, even beyond its deadline', async () => {
     const cluster = startCluster({ a: [HANGS], b: [DELIVERED] }, { attemptTimeoutMs: 40_000, retryForMs: 20_000 });
     await fireAndWait(cluster, 1, 60);

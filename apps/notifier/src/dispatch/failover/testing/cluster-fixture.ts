@@ -7,6 +7,7 @@ import type { DeliveryOutcome } from '../../../storage/notifications/delivery';
 import type { Integration } from '../../../storage/notifications/integration';
 import { SilenceLookup } from '../../../suppression/silences/silence-lookup';
 import { createDispatch, type Dispatch } from '../../create-dispatch';
+import { LargeDeliveries } from '../../delivery/large-deliveries.service';
 import { DeliveryFixture } from '../../delivery/testing/delivery-fixture';
 import { NotifierMetrics } from '../../notifier.metrics';
 
@@ -45,6 +46,7 @@ export class ClusterFixture extends DeliveryFixture {
         integrations: new IntegrationRegistry(active.integrations.all().map((one) => ({ ...one, notify }))),
       },
       peers: { selfName: name, list: listPeers, countNotifiers: () => notifiers.size },
+      largeDeliveries: new LargeDeliveries(clock),
       onCall: NO_ON_CALL,
       silences: new SilenceLookup([]),
       clock,
