@@ -6,7 +6,7 @@ import { formatFloat } from '@tocsin/go/number/format-float';
 import { formatRfc3339Nano } from '@tocsin/go/time/rfc3339';
 import { formatHistogram, type NativeHistogram } from '@tocsin/promql/native-histogram';
 import { type DatasourceResult, EMPTY_RESULT, mayLackSeries } from '../datasource/datasource';
-import { hasPipe } from '../datasource/logsql';
+import { hasStatsPipe } from '../datasource/logsql';
 import { createTrialEvaluator } from '../evaluation/evaluate-rule.service';
 import type { EvaluatedRule } from '../evaluation/evaluation';
 import { parseRuleFile } from '../rules/parse-rule-files';
@@ -41,7 +41,7 @@ serveTasks(tasks);
 
 /** Evaluates a submitted rule once, starting from an empty state. Sends no alerts, and writes nothing. */
 async function tryRule({ entry, atMs, external }: TryRuleTask, call: CallMain): Promise<TryRuleResult> {
-  const isOnLogs = isRecord(entry) && typeof entry['expr'] === 'string' && hasPipe(entry['expr']);
+  const isOnLogs = isRecord(entry) && typeof entry['expr'] === 'string' && hasStatsPipe(entry['expr']);
   const type = isOnLogs ? 'vlogs' : 'prometheus';
   const text = JSON.stringify({ groups: [{ name: 'tried', type, query_offset: '0s', rules: [entry] }] });
   const defaults = { intervalMs: 60_000, queryOffsetMs: 0 };

@@ -1,6 +1,6 @@
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { describe, expect, it } from 'vitest';
-import { type Datasource, EMPTY_RESULT, NO_EXTRAS, type QueryExtras } from '../datasource/datasource';
+import { type Datasource, EMPTY_RESULT, isLogsQuery, NO_EXTRAS, type QueryExtras } from '../datasource/datasource';
 import { abortsOnPartialResponse } from '../datasource/partial-response';
 import { aRuleGroup, type GroupText } from '../testing/a-rule-group';
 import { QueryProbe } from './query-probe.task';
@@ -19,20 +19,18 @@ function createProbe(groups: readonly GroupText[], fails: (extras: QueryExtras) 
 }
 
 const rules = Array.from({ length: 30 }, (_, at) => ({ expr: `rule${at}` }));
-const isOnLogs = ({ logsIntervalMs }: QueryExtras) => logsIntervalMs !== undefined;
-
 describe('QueryProbe', () => {
   it('sends no PromQL to VictoriaLogs', async () => {
-    const { probe, clock, queries } = createProbe([{ type: 'vlogs', rules }], (extras) => !isOnLogs(extras));
+    const { probe, clock, queries } = createProbe([{ type: 'vlogs', rules }], (extras) => !isLogsQuery(extras));
     await clock.advance(15_000);
     await probe.pingIfDue();
     await probe.run();
     expect([probe.state, ...queries]).toEqual(['ok', '* | limit 1 | count()', 'rule0']);
   });
 
-  it.each<[GroupText, typeof isOnLogs]>([
+  it.each<[GroupText, typeof isLogsQuery]>([
     [{ partial_response_strategy: 'abort' }, abortsOnPartialResponse],
-    [{ type: 'vlogs' }, isOnLogs],
+    [{ type: 'vlogs' }, isLogsQuery],
   ])('fails with the groups that have %j only if there are no others', async (settings, fails) => {
     const { probe: alone } = createProbe([{ ...settings, rules }], fails);
     const { probe: mixed } = createProbe([{ ...settings, rules }, { name: 'other' }], fails);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { findCountedLines, hasPipe, hasTimeRange } from './logsql';
+import { findCountedLines, hasStatsPipe, hasTimeRange } from './logsql';
 
 describe('LogsQL', () => {
   it.each([
@@ -34,7 +34,7 @@ describe('LogsQL', () => {
     expect(findCountedLines(expr)).toEqual({ query, fields });
   });
 
-  it('does not take a regular expression or a comment in PromQL for a pipe', () => {
-    expect(['up{job=~"a|b"} # a | b', '* | count()'].map(hasPipe)).toEqual([false, true]);
+  it('does not take a regular expression, a comment, or a typo in PromQL for a pipe', () => {
+    expect(['up{job=~"a|b"} # a | b', 'up == 0 || foo', '* | count()'].map(hasStatsPipe)).toEqual([false, false, true]);
   });
 });

@@ -44,9 +44,9 @@ function isKeyword(token: Token | undefined, ...keywords: readonly string[]): bo
   return token !== undefined && !token.isString && keywords.includes(token.text.toLowerCase());
 }
 
-/** Returns whether an expression has a pipe. Every rule on logs has one, and neither PromQL nor MetricsQL does. */
-export function hasPipe(expr: string): boolean {
-  return splitIntoStages(expr).length > 1;
+/** Returns whether an expression has a `stats` pipe, as every rule on logs does. PromQL and MetricsQL have no pipes. */
+export function hasStatsPipe(expr: string): boolean {
+  return findStatsPipe(expr) !== undefined;
 }
 
 /**
@@ -109,6 +109,12 @@ function isDuration(token: Token | undefined): boolean {
 /** The functions with which a `stats` pipe can start if it leaves out the word `stats`. */
 const STATS_FUNCTION = /^(?:avg|count\w*|histogram|max|median|min|quantile|rate\w*|stddev|sum\w*)$/i;
 
+function findStatsPipe(expr: string): Token[] | undefined {
+  const isStats = ([, first, second]: Token[]) =>
+    isKeyword(first, 'stats', 'by') || (STATS_FUNCTION.test(first?.text ?? '') && isKeyword(second, '('));
+  return splitIntoStages(expr).slice(1).find(isStats);
+}
+
 /** The log lines that a query computes its statistics from. */
 interface CountedLines {
   /** The query up to its first `stats` pipe. */
@@ -118,9 +124,7 @@ interface CountedLines {
 }
 
 export function findCountedLines(expr: string): CountedLines {
-  const isStats = ([, first, second]: Token[]) =>
-    isKeyword(first, 'stats', 'by') || (STATS_FUNCTION.test(first?.text ?? '') && isKeyword(second, '('));
-  const [pipe, ...tokens] = splitIntoStages(expr).slice(1).find(isStats) ?? [];
+  const [pipe, ...tokens] = findStatsPipe(expr) ?? [];
   const grouping = tokens.find((token) => !isKeyword(token, 'stats', 'by'))?.inner ?? [];
   const isSeparator = (at: number) => grouping[at] === undefined || isKeyword(grouping[at], ',');
   const fields = grouping.filter((_, at) => isSeparator(at - 1) && isSeparator(at + 1));

@@ -14,5 +14,5 @@ groups:
 # warning: 5:40: align_evaluation_time_on_interval has no effect: use eval_alignment
 # warning: 6:23: evaluation_delay has no effect: use query_offset
 # warning: 7:19: remote_write has no effect: recorded series go to the remote_write targets of the configuration
-# warning: 8:32: partial_response_strategy has no effect: its value must be abort or warn
+# warning: 8:32: unknown partial_response_strategy "fail" is ignored; use abort or warn
 # promtool 2.42 differs: the fields are those of Mimir, Loki and Thanos
