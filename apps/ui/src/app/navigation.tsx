@@ -3,7 +3,7 @@ import { type ReactNode, useMemo } from 'react';
 import { MODE } from '../browser/mode.client';
 import { DotsIcon } from '../components/icons';
 import { plural } from '../components/texts';
-import { getSeverityColor, listActiveAlerts } from '../live/alert-properties';
+import { isUrgent, listActiveAlerts } from '../live/alert-properties';
 import { useLive } from '../live/use-live';
 import { type PageEntry, pages } from '../pages/pages';
 import { countFailingRules } from '../pages/rules/rules';
@@ -18,7 +18,7 @@ const HIDDEN_PATHS = MODE === 'no-evaluator' ? ['rules', 'targets', 'query'] : [
 export function Navigation({ current, onHelp }: { current: string; onHelp: () => void }) {
   const { alerts, groups, failedNotifications, evaluator, problems: failedChecks } = useLive();
   const active = listActiveAlerts({ alerts, groups });
-  const critical = useMemo(() => countIf(active, ({ labels }) => getSeverityColor(labels) === 'critical'), [active]);
+  const critical = useMemo(() => countIf(active, ({ labels }) => isUrgent(labels)), [active]);
   const failingRules = useMemo(() => countFailingRules(alerts), [alerts]);
   const { targetsDown = 0 } = evaluator;
   const statusProblems = countIf(failedChecks, ({ check }) =>

@@ -9,7 +9,7 @@ import { formatAlertAddress } from '../browser/address';
 import { AcknowledgeIcon } from '../components/icons';
 import { type RowText, RowTexts, withName } from '../components/row-text';
 import { EmptyState, NotLoaded } from '../components/states';
-import { commonLabels, getSeverityColor } from '../live/alert-properties';
+import { commonLabels, getDisplaySeverity } from '../live/alert-properties';
 import { IS_SHADOW } from '../shadow/shadow.client';
 import { formatShortDuration } from '../time/format-time';
 import { ClockTime, TimeFromNow } from '../time/times';
@@ -80,7 +80,7 @@ function Row({ row, text, openAlert, getAddress = formatAlertAddress }: Props & 
   const action = { onClick: () => setOpen(!isOpen), 'aria-expanded': isOpen };
   return (
     <li
-      data-severity={getSeverityColor(labels)}
+      data-severity={getDisplaySeverity(labels)}
       data-state={state}
       data-past={endsAtMs !== null || undefined}
       aria-current={alerts.some((alert) => alert.fingerprint === openAlert) || undefined}

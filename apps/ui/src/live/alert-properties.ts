@@ -125,20 +125,25 @@ export function commonLabels(all: readonly Labels[]): Labels {
 }
 
 /** The severity levels that the web UI distinguishes by color. */
-type SeverityColor = Exclude<Severity, 'error'>;
+type DisplaySeverity = Exclude<Severity, 'error'>;
 
 /** Returns the level whose color these labels get. All urgent alerts look and count as critical. */
-export function getSeverityColor(labels: Labels): SeverityColor {
+export function getDisplaySeverity(labels: Labels): DisplaySeverity {
   const severity = getSeverity(labels);
   return severity === 'error' ? 'critical' : severity;
 }
 
+/** Returns whether an alert is included wherever the web UI counts critical alerts. */
+export function isUrgent(labels: Labels): boolean {
+  return getDisplaySeverity(labels) === 'critical';
+}
+
 /** The category that determines an alert's color and sort order: its severity if it is active, or why it is not. */
-export type AlertClass = SeverityColor | 'acknowledged' | 'suppressed';
+export type AlertClass = DisplaySeverity | 'acknowledged' | 'suppressed';
 
 /** Returns the category that sets an alert's color and sort order. `inactivity` comes from `getInactiveReason`. */
 export function classifyAlert({ labels }: Alert, inactivity: ReturnType<typeof getInactiveReason>): AlertClass {
-  if (inactivity === null) return getSeverityColor(labels);
+  if (inactivity === null) return getDisplaySeverity(labels);
   return typeof inactivity === 'string' ? 'suppressed' : 'acknowledged';
 }
 

@@ -8,7 +8,7 @@ import { acknowledge } from '../../acknowledging/acknowledging';
 import { AcknowledgeIcon, ChevronIcon, NoDataIcon, SuppressedIcon, WarningIcon } from '../../components/icons';
 import { breakName, type RowText, type RowTexts, omitGroupText, withName } from '../../components/row-text';
 import { useLastPushed } from '../../graph/metrics.client';
-import { classifyAlert, getNoDataReason, hasFailure } from '../../live/alert-properties';
+import { classifyAlert, getDisplaySeverity, getLabel, getNoDataReason, hasFailure } from '../../live/alert-properties';
 import { useShownState } from '../../live/use-live';
 import { ClockTime, TimeFromNow } from '../../time/times';
 import classes from './alert-rows.module.css';
@@ -32,6 +32,12 @@ interface Props extends RowActions {
   readonly isOpen: boolean;
 }
 
+/** Returns the `severity` label behind a row's color, if any. Alerts without the label only look like warnings. */
+function findSeverityLabel(alerts: readonly Alert[], shown: Section['class']): string | undefined {
+  const alert = alerts.find(({ labels }) => getDisplaySeverity(labels) === shown);
+  return alert && getLabel(alert.labels, 'severity');
+}
+
 /** Renders the two-line row of an alert or group. Avoids Mantine components, which made filtering noticeably slow. */
 export const ListRow = memo(function ListRow({ row, texts, width, isOpen, onPress, onSilence }: Props) {
   const { section, alert, isExpanded, isInside } = row;
@@ -39,6 +45,7 @@ export const ListRow = memo(function ListRow({ row, texts, width, isOpen, onPres
   const target = getAcknowledgeTarget(row);
   const inactivity = alert ? (section.inactive.get(alert.fingerprint) ?? null) : section.inactivity;
   const severity = alert ? classifyAlert(alert, inactivity) : section.class;
+  const spokenSeverity = findSeverityLabel(alert ? [alert] : section.alerts, severity);
   const isAcknowledged = inactivity !== null && typeof inactivity !== 'string';
   const { text, label } = useMemo(() => describeRow(row, texts), [row, texts]);
   const mayAct = useAccess().mayActOn(target.alerts);
@@ -94,7 +101,9 @@ export const ListRow = memo(function ListRow({ row, texts, width, isOpen, onPres
         <span className={classes.age}>
           <TimeFromNow at={alert?.startsAt ?? section.oldestMs} isShort />
         </span>
-        {inactivity === null && severity !== 'none' && <span className={classes.spoken}>{severity}</span>}
+        {inactivity === null && severity !== 'none' && spokenSeverity && (
+          <span className={classes.spoken}>{spokenSeverity}</span>
+        )}
       </button>
       {hasButtons && (
         <span className={classes.actions}>

@@ -5,7 +5,7 @@ import { RowTexts } from '../../components/row-text';
 import type { Facet } from '../../filter/facets';
 import { useFacets } from '../../filter/facets.service';
 import { createAlertFilter, hasAge, formatTerm } from '../../filter/term';
-import { listActiveAlerts, getInactiveReason, getSeverityColor } from '../../live/alert-properties';
+import { listActiveAlerts, getInactiveReason, isUrgent } from '../../live/alert-properties';
 import type { Groups } from '../../live/snapshot';
 import { useShownState } from '../../live/use-live';
 import { useNow } from '../../time/times';
@@ -56,10 +56,7 @@ export function useFilteredAlerts(view: AlertsView): FilteredAlerts {
     return { sections, texts: new RowTexts(alerts), ...countStates(alerts, groups) };
   });
   const allActive = useMemo(() => listActiveAlerts({ alerts: all, groups }), [all, groups]);
-  const critical = useMemo(
-    () => allActive.filter(({ labels }) => getSeverityColor(labels) === 'critical'),
-    [allActive],
-  );
+  const critical = useMemo(() => allActive.filter(({ labels }) => isUrgent(labels)), [allActive]);
 
   const facets = useFacets(useMemo(() => ({ alerts, all, terms, groups, nowMs }), [alerts, all, terms, groups, nowMs]));
 

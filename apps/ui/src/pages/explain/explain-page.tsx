@@ -21,7 +21,7 @@ import {
   type FilterTerm,
 } from '../../filter/term';
 import { useFilter } from '../../filter/use-filter';
-import { getSeverityColor } from '../../live/alert-properties';
+import { getDisplaySeverity } from '../../live/alert-properties';
 import { useShownState } from '../../live/use-live';
 import { buildRouteNodes } from '../../routing/route-nodes';
 import { RoutePicture } from '../../routing/route-picture';
@@ -133,7 +133,7 @@ function Choices({ title, alerts, limit = MAX_CHOICES }: ChoicesProps) {
           const { name, places, affected } = withName(texts.describeAlert(alert));
           const address = formatFilterAddress('explain', alert.labels);
           return (
-            <Row key={address} severity={getSeverityColor(alert.labels)}>
+            <Row key={address} severity={getDisplaySeverity(alert.labels)}>
               <Item title={[name, ...places, ...affected].join(' · ')} href={address} />
               <Cell>{alert.state}</Cell>
             </Row>

@@ -10,7 +10,7 @@ import type { Selection } from '../../components/list-controls';
 import { compareTexts } from '../../components/texts';
 import { Badge, StatusText } from '../../components/tones';
 import type { Period } from '../../graph/chart-data';
-import { getSeverityColor } from '../../live/alert-properties';
+import { getDisplaySeverity } from '../../live/alert-properties';
 import { formatShortDuration } from '../../time/format-time';
 import { Age, useNow } from '../../time/times';
 import { HISTORY_MS } from './firing-history.client';
@@ -127,7 +127,7 @@ function RuleRow({ entry, history, selection, sorting }: ListContext & { entry: 
   const { rule, group, status } = entry;
   const isActive = status === 'firing' || status === 'pending';
   const periods = history === null ? null : listFiringPeriods(history, rule);
-  const severity = getSeverityColor(rule.labels);
+  const severity = getDisplaySeverity(rule.labels);
   const bar = periods !== null && rule.type === 'alerting' && (
     <FiringBar periods={periods} sinceMs={getFiringSinceMs(rule)} severity={severity} />
   );
@@ -174,7 +174,7 @@ export function RuleState({ entry: { rule, status }, periods }: RuleStateProps) 
   if (status === 'unknown') return <span className="dimmed">Not evaluated yet</span>;
   if (rule.type === 'recording') return <span className="dimmed">Recording</span>;
   if (status === 'firing') {
-    const severity = getSeverityColor(rule.labels);
+    const severity = getDisplaySeverity(rule.labels);
     // The label may be missing or a template, and the badge must not call such a rule's alerts warnings.
     const value = rule.labels['severity'];
     const isNamed = severity !== 'none' && (isUrgentSeverity(value) || isMinorSeverity(value));
