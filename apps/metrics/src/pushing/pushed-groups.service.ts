@@ -145,29 +145,31 @@ export class PushedGroupsService {
   async push(push: Push): Promise<PushOutcome> {
     const nowMs = this.clock.nowMs();
     const id = groupId(push.labels);
-    const outcome = await this.change(id, (known) => runInSlices(this.checked(id, push, known?.group, nowMs)));
+    const outcome = await this.change(id, (known) => runInSlices(this.checkAndReserve(id, push, known?.group, nowMs)));
     // Undo the reservation, in case the group wasn't stored.
     if (outcome.kind !== 'accepted') this.budget.set(id, this.known.get(id)?.group);
     return outcome;
   }
 
   /** Checks a push, and reserves its memory right away, so that concurrent pushes can't exceed the budget together. */
-  private *checked(id: string, push: Push, before: PushedGroup | undefined, nowMs: number): Sliced<Change> {
+  private *checkAndReserve(id: string, push: Push, before: PushedGroup | undefined, nowMs: number): Sliced<Change> {
+    function* reject(outcome: PushOutcome): Sliced<Change> {
+      const rejected = applyRejectedPush(before, push, nowMs);
+      return { group: rejected, metrics: yield* listGroupMetrics(rejected), outcome };
+    }
+    function* rejectForSize(outcome: PushOutcome): Sliced<Change> {
+      // Don't create a group just to record the rejection, because even an empty one may exceed the limit.
+      return before === undefined ? { ...REMOVED, outcome } : yield* reject(outcome);
+    }
+
     const group = applyPush(before, push, nowMs);
     const tooLarge = yield* checkGroupSize(group, this.options.valueLimit?.() ?? 0);
-    let outcome: PushOutcome;
-    if (tooLarge === null && this.budget.tryReserve(id, group)) {
-      const metrics = yield* listGroupMetrics(group);
-      const reason = yield* this.index.findConflict(before, group, metrics);
-      if (reason === null) return { group, metrics, outcome: ACCEPTED };
-      outcome = { kind: 'inconsistent', reason };
-    } else {
-      outcome = tooLarge === null ? this.reportShortage(nowMs) : { kind: 'inconsistent', reason: tooLarge };
-      // Don't create a group just to record the rejection, because even an empty one may exceed the limit.
-      if (before === undefined) return { ...REMOVED, outcome };
-    }
-    const rejected = applyRejectedPush(before, push, nowMs);
-    return { group: rejected, metrics: yield* listGroupMetrics(rejected), outcome };
+    if (tooLarge !== null) return yield* rejectForSize({ kind: 'inconsistent', reason: tooLarge });
+    if (!this.budget.tryReserve(id, group)) return yield* rejectForSize(this.reportShortage(nowMs));
+    const metrics = yield* listGroupMetrics(group);
+    const conflict = yield* this.index.findConflict(before, group, metrics);
+    if (conflict !== null) return yield* reject({ kind: 'inconsistent', reason: conflict });
+    return { group, metrics, outcome: ACCEPTED };
   }
 
   /** Returns the outcome of a push that doesn't fit. Also logs it now and then, because scripts often ignore responses. */

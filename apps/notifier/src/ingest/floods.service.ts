@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { setNewest } from '@tocsin/common/collections';
+import { setNewest, unique } from '@tocsin/common/collections';
 import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
@@ -47,7 +47,7 @@ type RecordedFlood = Flood & {
  */
 @Injectable()
 export class FloodsService {
-  /** The floods by `describeFlood`, ordered by the time of their last rejection. */
+  /** The floods by `toKey`, ordered by the time of their last rejection. */
   private readonly floodsByKey = new Map<string, RecordedFlood>();
   /** Null unless `TocsinMemoryFull` is firing. */
   private episode: { readonly startsAtMs: number; readonly rounds: PeriodicTask } | null = null;
@@ -74,7 +74,7 @@ export class FloodsService {
   record(flood: Flood, sender: string): void {
     const { clock, log } = this;
     const atMs = clock.nowMs();
-    const key = describeFlood(flood);
+    const key = toKey(flood);
     const known = this.floodsByKey.get(key);
     setNewest(this.floodsByKey, MAX_REMEMBERED_FLOODS, key, { ...flood, atMs, sender });
     const isNew = known === undefined || hasPassed(KEEP_FIRING_MS, known.atMs, atMs);
@@ -82,7 +82,7 @@ export class FloodsService {
     if (isNew && this.listCurrent().length <= MAX_NAMED_FLOODS) {
       log.error('A flood has used up its share of the memory; there is no room for its new alerts or annotations', {
         [flood.kind]: flood.name,
-        ...(flood.kind === 'alertname' && { receiver: flood.receivers.join() }),
+        ...(flood.kind === 'alertname' && { receiver: unique(flood.receivers).join() }),
         hint: 'stop the flood of alerts, or raise the memory limit',
       });
     }
@@ -101,7 +101,7 @@ export class FloodsService {
   listCurrent(): RecordedFlood[] {
     const nowMs = this.clock.nowMs();
     const current = [...this.floodsByKey.values()].filter(({ atMs }) => !hasPassed(KEEP_FIRING_MS, atMs, nowMs));
-    return current.sort((a, b) => (describeFlood(a) < describeFlood(b) ? -1 : 1));
+    return current.sort((a, b) => (toKey(a) < toKey(b) ? -1 : 1));
   }
 
   /**
@@ -113,7 +113,7 @@ export class FloodsService {
     const nowMs = this.clock.nowMs();
     const candidates = receivers.map((name): Flood => ({ kind: 'receiver', name }));
     return [{ kind: 'alertname', name: alertname, receivers } as const, ...candidates]
-      .map((flood) => this.floodsByKey.get(describeFlood(shortenFlood(flood))))
+      .map((flood) => this.floodsByKey.get(toKey(shortenFlood(flood))))
       .find((flood) => flood !== undefined && !hasPassed(RESOLVED_KEPT_MS, flood.atMs, nowMs));
   }
 
@@ -178,6 +178,11 @@ export class FloodsService {
 /** Returns the flood with a name that is safe to keep in memory and to print, because senders choose alert names. */
 export function shortenFlood(flood: Flood): Flood {
   return { ...flood, name: sanitizeText(flood.name, MAX_NAME_LENGTH) };
+}
+
+function toKey(flood: Flood): string {
+  const receivers = flood.kind === 'alertname' ? unique(flood.receivers).toSorted() : [];
+  return JSON.stringify([flood.kind, flood.name, ...receivers]);
 }
 
 function toAlertLabels(hostname: string): Labels {

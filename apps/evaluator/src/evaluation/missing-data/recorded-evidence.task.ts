@@ -5,6 +5,22 @@ import { type EvidenceRequest, gatherEvidence, getRefillMs, getSpan, type Traced
 import { buildEarlierQuery, buildMatchers, formatSelector } from './queries';
 import { mayHaveResultWithoutSeries, type RecordedInputs } from './rule-inputs';
 
+/** A missing alert, and the best evidence about it so far. Each check may replace `evidence`. */
+interface AlertCheck {
+  readonly alert: TracedAlert;
+  /** The alert with the labels that it would have without relabeling. */
+  readonly computed: TracedAlert;
+  readonly isAmbiguous: boolean;
+  evidence: Evidence;
+}
+
+interface CheckContext {
+  readonly request: EvidenceRequest;
+  readonly recorded: RecordedInputs;
+  readonly finder: ComputedLabelsFinder;
+  readonly checkQueries: CheckQueries;
+}
+
 /**
  * Does the same as `gatherEvidence`, for a rule whose recorded series may have been relabeled on their way to the
  * datasource. It looks for the recording rules' inputs by the labels that were computed. If that doesn't identify an
@@ -16,32 +32,48 @@ export async function gatherRecordedEvidence(
   checkQueries: CheckQueries,
 ): Promise<readonly Evidence[]> {
   const finder = new ComputedLabelsFinder(recorded, getSpan(request), checkQueries);
-  const computed = await finder.find(request.alerts.map(({ labels }) => labels));
-  const alerts = request.alerts.map((alert, at): TracedAlert => {
-    return { ...alert, labels: computed[at]!.labels, resultLabels: alert.labels };
+  const context = { request, recorded, finder, checkQueries };
+  const checks = await checkByComputedLabels(context);
+  const untraced = checks.filter(({ evidence, isAmbiguous }) => evidence.isLost || isAmbiguous);
+  await checkAsWritten(untraced, context);
+  const stillRecorded = untraced.filter(({ evidence }) => !evidence.isLost && evidence.silent.length === 0);
+  await checkAllPossibleInputs(stillRecorded, context);
+  return checks.map(({ evidence }) => evidence);
+}
+
+async function checkByComputedLabels({ request, finder, checkQueries }: CheckContext): Promise<AlertCheck[]> {
+  const found = await finder.find(request.alerts.map(({ labels }) => labels));
+  const traced = request.alerts.map((alert, at) => {
+    const { labels, isAmbiguous } = found[at]!;
+    return { alert, computed: { ...alert, labels, resultLabels: alert.labels }, isAmbiguous };
   });
-  const evidence = [...(await gatherEvidence({ ...request, alerts }, checkQueries))];
+  const evidence = await gatherEvidence({ ...request, alerts: traced.map(({ computed }) => computed) }, checkQueries);
+  return traced.map((one, at) => ({ ...one, evidence: evidence[at]! }));
+}
 
-  const untraced = [...alerts.keys()].filter((at) => evidence[at]!.isLost || computed[at]!.isAmbiguous);
-  if (untraced.length === 0) return evidence;
-  const asWritten = { ...request, rule: recorded.asWritten, alerts: untraced.map((at) => request.alerts[at]!) };
-  for (const [index, found] of (await gatherAsWritten(asWritten, checkQueries)).entries()) {
-    evidence[untraced[index]!] = found;
-  }
+async function checkAsWritten(checks: readonly AlertCheck[], context: CheckContext): Promise<void> {
+  if (checks.length === 0) return;
+  const { request, recorded, checkQueries } = context;
+  const alerts = checks.map(({ alert }) => alert);
+  const evidence = await gatherAsWritten({ ...request, rule: recorded.asWritten, alerts }, checkQueries);
+  for (const [at, check] of checks.entries()) check.evidence = evidence[at]!;
+}
 
-  // A sum or a rate is still recorded when a target dies, so every input that may belong to the alert must be checked.
-  const stillRecorded = untraced.filter((at) => !evidence[at]!.isLost && evidence[at]!.silent.length === 0);
+/** Checks every input that may belong to an alert, because a sum or a rate is still recorded when a target dies. */
+async function checkAllPossibleInputs(checks: readonly AlertCheck[], context: CheckContext): Promise<void> {
+  if (checks.length === 0) return;
+  const { request, recorded, finder, checkQueries } = context;
   const hasDefault = mayHaveResultWithoutSeries(request.rule.expression);
-  if (stillRecorded.length === 0 || (getRefillMs(request.rule) === 0 && !hasDefault)) return evidence;
-  const labelSets = await finder.dropRewritten(stillRecorded.map((at) => alerts[at]!.labels));
-  const widened = stillRecorded.map((at, index) => ({ ...alerts[at]!, labels: labelSets[index]! }));
-  const ofInputs = await gatherEvidence({ ...request, rule: recorded.lenient, alerts: widened }, checkQueries);
-  for (const [index, at] of stillRecorded.entries()) {
-    const { silent, endsAnyway, gap, isLost } = ofInputs[index]!;
-    const own = evidence[at]!;
-    evidence[at] = { ...own, silent, endsAnyway, gap: gap ?? own.gap, isLost: isLost && hasDefault };
+  if (getRefillMs(request.rule) === 0 && !hasDefault) return;
+  const labelSets = await finder.dropRewritten(checks.map(({ computed }) => computed.labels));
+  const alerts = checks.map(({ computed }, at) => ({ ...computed, labels: labelSets[at]! }));
+  const ofInputs = await gatherEvidence({ ...request, rule: recorded.lenient, alerts }, checkQueries);
+  for (const [at, check] of checks.entries()) {
+    const { silent, endsAnyway, gap, isLost } = ofInputs[at]!;
+    const own = check.evidence;
+    // With `or vector(0)`, the series is still recorded without inputs, so it doesn't prove that they exist.
+    check.evidence = { ...own, silent, endsAnyway, gap: gap ?? own.gap, isLost: isLost && hasDefault };
   }
-  return evidence;
 }
 
 /**

@@ -91,6 +91,7 @@ const SYSTEM_ALERTS = {
       task: '{{ $labels.task }}',
       error: '{{ $labels.reason }}',
     }),
+    // An empty value removes the label, which only carries text for the summary.
     labels: { task: '' },
     isDefault: true,
   },

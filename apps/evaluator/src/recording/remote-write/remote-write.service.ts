@@ -22,15 +22,15 @@ export class RemoteWriteService {
     http: HttpClientOptions,
     registry: MetricsRegistry,
     log: Log,
-    health?: ReplicaHealthService,
+    health: ReplicaHealthService,
   ) {
     const metrics = new RemoteWriteMetrics(registry);
     const writer = new RemoteSeriesWriter(samples, http, metrics, log);
     this.writer = writer;
     // An evaluator that can't query usually can't write either, and would hold up the series that the others record.
-    const getSharedTargets = () => (health?.isCovered() ? NO_TARGETS : writer.targets);
+    const getSharedTargets = () => (health.isCovered() ? NO_TARGETS : writer.targets);
     const sender = new QueuedSamplesSender(samples, samplesDue, getSharedTargets, metrics, http.clock, log);
-    health?.onCovered(() => sender.cancelRequests());
+    health.onCovered(() => sender.cancelRequests());
     this.senders.push(sender);
     if (inMemory) {
       this.senders.push(

@@ -87,7 +87,7 @@ export class DeliveryReportService {
   }
 
   /** Reports a failed request. `failsOver` says that another notifier is going to repeat it. */
-  attemptFailed(delivery: Delivery, outcome: FailedOutcome, nowMs: number, failsOver = false): void {
+  attemptFailed(delivery: Delivery, outcome: FailedOutcome, nowMs: number, failsOver: boolean): void {
     const { integration, pending } = delivery;
     if (isShortRateLimit(outcome)) return this.askedToWait(delivery, outcome.message, nowMs);
     const attempts = pending.attempts + 1;

@@ -70,9 +70,9 @@ function findReason(
     return nearMiss && describeNearMiss(nearMiss, isSource ? 'this alert' : 'that alert');
   }
   const isSwapped = matchesLabels(rule.source, labels) && matchesLabels(rule.target, other.labels);
-  const hidesCritical =
+  const hidesUrgent =
     isUrgentSeverity(labelValue(other.labels, 'severity')) && isMinorSeverity(labelValue(labels, 'severity'));
-  return isSwapped && hidesCritical
+  return isSwapped && hidesUrgent
     ? 'has this less severe alert as its source, so it inhibits the urgent alert instead'
     : null;
 }
