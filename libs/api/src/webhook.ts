@@ -47,7 +47,7 @@ export interface WebhookMessage {
   readonly loudness?: 'call' | 'quiet';
   /** Why the person is paged, such as `You are on call for db.` */
   readonly why?: string;
-  /** The alerts and the error as plain text. Present if this message replaces one whose template failed. */
+  /** The alerts and the error as plain text. Present if a template failed or several attempts did not finish. */
   readonly plainMessage?: string;
 }
 

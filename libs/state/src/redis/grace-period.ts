@@ -30,8 +30,8 @@ interface Failures {
 /**
  * Measures how long Redis has been failing, so that a notifier or an evaluator can decide on outage mode (ADR 59).
  *
- * A short recovery doesn't restart the period. It restarts once Redis has worked for as long as it had been failing: at
- * most for `graceMs`, but at least for `STEADY_MS`.
+ * A short recovery doesn't restart the period. It restarts once Redis has worked for as long as it had been failing.
+ * That time is capped at `graceMs`, but is never less than `STEADY_MS`.
  */
 export class GracePeriod {
   private failures: Failures | null = null;
@@ -44,7 +44,10 @@ export class GracePeriod {
     return this.failures !== null;
   }
 
-  /** Whether an instance that can't use Redis right now should stop waiting for it. */
+  /**
+   * Whether an instance that can't use Redis right now should stop waiting for it. After a relapse, it stays true until
+   * Redis has worked for `STEADY_MS`.
+   */
   get isOver(): boolean {
     const { failures } = this;
     if (failures === null || failures.lastedMs < this.graceMs) return false;

@@ -174,11 +174,7 @@ export function checkCluster(members: readonly Member[]): CheckResult[] {
       (one) => one.role === role && one.address !== address && one.report?.hostname === hostname,
     );
     const title = `The ${role} on ${sharesHost ? `${hostname} (${address})` : hostname} can't ${fault.task}`;
-    const detail = [
-      `Another ${role} has been covering for it since `,
-      { time: fault.since },
-      `. Last error: ${fault.error}`,
-    ];
+    const detail = ['It has been failing since ', { time: fault.since }, `. Last error: ${fault.error}`];
     return [{ status: 'warning', title, detail }];
   });
   if (findings.length === 0) return [];
