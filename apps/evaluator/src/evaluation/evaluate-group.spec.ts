@@ -48,7 +48,7 @@ describe('EvaluateGroupService', () => {
     const { datasource, service, sender } = anEvaluator({ resendDelayMs: 60 * MINUTE });
     datasource.answer = queryTrace('###');
     await service.evaluate(aRuleGroup({}), 0, never);
-    Object.assign(sender, { resendBeforeMs: 30_000 });
+    Object.assign(sender, { resendIfSentBeforeMs: 30_000 });
     for (const minute of [1, 2]) await service.evaluate(aRuleGroup({}), minute * MINUTE, never);
     expect(sender.sent).toEqual(['0s A firing', '60s A firing']);
   });

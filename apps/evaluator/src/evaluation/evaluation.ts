@@ -24,8 +24,8 @@ export interface GroupEvaluation {
   readonly previous?: LatestEvaluation | undefined;
   /** The length of the gap, if evaluations were missed before this one. It doesn't count toward `for`. */
   readonly unevaluatedMs: number;
-  /** See `AlertSender.resendBeforeMs`. */
-  readonly resendBeforeMs?: number | undefined;
+  /** See `AlertSender.resendIfSentBeforeMs`. */
+  readonly resendIfSentBeforeMs?: number | undefined;
   readonly signal: AbortSignal;
   /** Whether there is anywhere to write recorded series and `ALERTS`. */
   readonly storesSeries: boolean;
@@ -77,17 +77,17 @@ export function getQueryTimeMs({ group, evaluationTimeMs }: GroupEvaluation): nu
 
 /** Collects the times, external labels, and relabeling rules that are needed to send an evaluation's alerts. */
 export function toSendContext(
-  evaluation: Pick<GroupEvaluation, 'group' | 'evaluationTimeMs' | 'previous' | 'resendBeforeMs'>,
+  evaluation: Pick<GroupEvaluation, 'group' | 'evaluationTimeMs' | 'previous' | 'resendIfSentBeforeMs'>,
   { external, relabelConfigs }: ActiveRules,
   { resendDelayMs }: EvaluationOptions,
 ): SendContext {
-  const { evaluationTimeMs, group, previous, resendBeforeMs } = evaluation;
+  const { evaluationTimeMs, group, previous, resendIfSentBeforeMs } = evaluation;
   const intervals = {
     intervalMs: group.intervalMs,
     queryOffsetMs: group.queryOffsetMs,
     previousIntervalMs: previous?.summary.intervalMs,
   };
-  return { evaluationTimeMs, ...intervals, resendDelayMs, resendBeforeMs, external, relabelConfigs };
+  return { evaluationTimeMs, ...intervals, resendDelayMs, resendIfSentBeforeMs, external, relabelConfigs };
 }
 
 /** A query result after the rule's policies for missing data were applied. */

@@ -31,8 +31,8 @@ function resolved(resolvedAtMs: number, lastSentMs: number | null): RuleAlerts {
 
 describe('selectAlertsToSend', () => {
   it('dates a resolution in outage mode, so that resending it cannot end a later firing', () => {
-    const send = (alerts: RuleAlerts, resendBeforeMs?: number) =>
-      selectAlertsToSend(rule, alerts, context({ resendBeforeMs })).messages[0]!.evaluatedAtMs;
+    const send = (alerts: RuleAlerts, resendIfSentBeforeMs?: number) =>
+      selectAlertsToSend(rule, alerts, context({ resendIfSentBeforeMs })).messages[0]!.evaluatedAtMs;
     expect(send(resolved(5 * minute, 8 * minute), 7 * minute)).toBe(5 * minute);
     expect(send(resolved(5 * minute, 8 * minute))).toBeUndefined();
     expect(send(firing(null), 7 * minute)).toBeUndefined();
