@@ -5,7 +5,7 @@ import type { LabelMatcher } from '@tocsin/promql/ast';
 import type { ExpressionInput } from '@tocsin/promql/expression-inputs';
 import { type CheckQueries, SeriesByLabels } from './check-queries.client';
 import { buildExamplesQuery, buildMatchers, type Span } from './queries';
-import { createLabelTest, formatNarrowedSelector, type RecordedInputs, type RuleInputs } from './rule-inputs';
+import { prepareMayCreateLabel, formatNarrowedSelector, type RecordedInputs, type RuleInputs } from './rule-inputs';
 
 /** The labels that an alert would have if nothing had relabeled the recorded series that its rule reads. */
 interface ComputedLabels {
@@ -26,6 +26,16 @@ interface LabelChanges {
 interface Example {
   readonly input: ExpressionInput;
   readonly labels: Labels;
+}
+
+/** An alert's labels, compared with the input series that fit them. */
+interface InputMatch {
+  readonly labels: Labels;
+  readonly examples: readonly Example[];
+  /** The names of the labels that come from neither the inputs nor the expression. */
+  readonly unexplained: readonly string[];
+  /** False if the recording rules have inputs, and none of them fits. */
+  readonly hasInputs: boolean;
 }
 
 /**
@@ -65,9 +75,9 @@ export class ComputedLabelsFinder {
     });
   }
 
-  /** Returns the label sets without the labels for which any of them has a value that the input series lack. */
+  /** Removes a label from all sets if the input series lack any of its values. */
   async dropRewritten(labelSets: readonly Labels[]): Promise<Labels[]> {
-    const names = unique(labelSets.flatMap(Object.keys)).filter((name) => this.listSharing(name).length > 0);
+    const names = unique(labelSets.flatMap(Object.keys)).filter((name) => this.listInputsPassingOn(name).length > 0);
     const listValues = (name: string) => labelSets.map((labels) => labelValue(labels, name) ?? '');
     const listHaving = await this.findValues(names, listValues);
     const hasValue = (name: string, value: string) =>
@@ -78,32 +88,36 @@ export class ComputedLabelsFinder {
 
   private async findChanges(labelSets: readonly Labels[]): Promise<LabelChanges[]> {
     const { lenient, asWritten } = this.rule;
-    const mayCreate = createLabelTest(lenient.expression);
+    const mayCreate = prepareMayCreateLabel(lenient.expression);
     const examples = await this.findExamples(lenient.inputs, labelSets);
-    const unexplained = labelSets.map((labels, at) =>
-      Object.keys(labels).filter((name) => !mayCreate(name, labels[name]!) && this.isMissingIn(examples[at]!, name)),
-    );
-    const isInlined = ({ input }: Example) => this.inlined.includes(input);
-    const hasInputs = examples.map((own) => this.inlined.length === 0 || own.some(isInlined));
-    // A label isn't added if the series is also recorded without it. The inputs that had the label were lost instead.
-    const recordedInputs = unexplained.flat().length > 0 || hasInputs.includes(false) ? asWritten.inputs : [];
-    const recorded = await this.findExamples(recordedInputs, labelSets);
-    return labelSets.map((labels, at) => {
-      const isLost = (name: string) =>
-        this.listSharing(name).length > 0 && recorded[at]!.some((one) => lacksLabel(one, name));
-      const inputNames = unique(examples[at]!.flatMap((one) => Object.keys(one.labels)));
-      return {
-        added: unexplained[at]!.filter((name) => !isLost(name)),
-        // `histogram_quantile` drops `le` by itself.
-        dropped: inputNames.filter((name) => !Object.hasOwn(labels, name) && name !== 'le'),
-        lacksInputs: !hasInputs[at] && recorded[at]!.some(({ input }) => !hasInput(lenient, input)),
-      };
+    const matches = labelSets.map((labels, at): InputMatch => {
+      const own = examples[at]!;
+      const isUnexplained = (name: string) => !mayCreate(name, labels[name]!) && this.isMissingIn(own, name);
+      const hasInputs = this.inlined.length === 0 || own.some(({ input }) => this.inlined.includes(input));
+      return { labels, examples: own, unexplained: Object.keys(labels).filter(isUnexplained), hasInputs };
     });
+    const isAllExplained = matches.every(({ unexplained, hasInputs }) => unexplained.length === 0 && hasInputs);
+    const recorded = await this.findExamples(isAllExplained ? [] : asWritten.inputs, labelSets);
+    return matches.map((match, at) => this.toLabelChanges(match, recorded[at]!));
+  }
+
+  private toLabelChanges(match: InputMatch, recorded: readonly Example[]): LabelChanges {
+    const { labels, examples, unexplained, hasInputs } = match;
+    // A label isn't added if the series is also recorded without it. The inputs that had the label were lost instead.
+    const isAlsoRecordedWithout = (name: string) =>
+      this.listInputsPassingOn(name).length > 0 && recorded.some((one) => lacksLabel(one, name));
+    const inputNames = unique(examples.flatMap((one) => Object.keys(one.labels)));
+    return {
+      added: unexplained.filter((name) => !isAlsoRecordedWithout(name)),
+      // `histogram_quantile` drops `le` by itself.
+      dropped: inputNames.filter((name) => !Object.hasOwn(labels, name) && name !== 'le'),
+      lacksInputs: !hasInputs && recorded.some(({ input }) => !hasInput(this.rule.lenient, input)),
+    };
   }
 
   /** Returns whether an alert's examples show that one of its labels didn't come from the input series. */
   private isMissingIn(examples: readonly Example[], name: string): boolean {
-    if (this.listSharing(name).length === 0) return true;
+    if (this.listInputsPassingOn(name).length === 0) return true;
     return this.listSources(name).some((source) => {
       const own = examples.filter(({ input }) => source.includes(input));
       return own.length > 0 && own.every((one) => lacksLabel(one, name));
@@ -150,14 +164,14 @@ export class ComputedLabelsFinder {
     for (const name of names) {
       const labelSets = listValues(name).map((value) => ({ [name]: value }));
       const matchers = buildMatchers([name], labelSets);
-      const results = this.listSharing(name).map((input) => this.query(input, [name], matchers));
+      const results = this.listInputsPassingOn(name).map((input) => this.query(input, [name], matchers));
       resultsByName.set(name, await Promise.all(results));
     }
     return (name, value) =>
-      this.listSharing(name).filter((_, at) => resultsByName.get(name)?.[at]?.has({ [name]: value }));
+      this.listInputsPassingOn(name).filter((_, at) => resultsByName.get(name)?.[at]?.has({ [name]: value }));
   }
 
-  private listSharing(name: string): ExpressionInput[] {
+  private listInputsPassingOn(name: string): ExpressionInput[] {
     return this.rule.lenient.inputs.filter((input) => input.shares(name));
   }
 

@@ -164,7 +164,7 @@ function acceptMissingLabels(matchers: readonly LabelMatcher[]): LabelMatcher[] 
 }
 
 /** Returns a test for whether an expression's result can get a label from somewhere other than its inputs. */
-export function createLabelTest(expression: Expression): (name: string, value: string) => boolean {
+export function prepareMayCreateLabel(expression: Expression): (name: string, value: string) => boolean {
   const nodes = listNodes(expression);
   const absentLabels = listAbsentLabels(expression);
   const inputs = listInputs(expression);
@@ -172,14 +172,17 @@ export function createLabelTest(expression: Expression): (name: string, value: s
   return (name, value) => {
     if (nodes.some((node) => maySetLabel(node, name, value))) return true;
     if (absentLabels.some((labels) => labelValue(labels, name) === value)) return true;
+    // A label may come from a selector with `offset` or `@`, which the checks don't treat as an input.
     return inputsAtAnyTime.some(({ shares }) => shares(name)) && !inputs.some(({ shares }) => shares(name));
   };
 }
 
 function maySetLabel(node: Expression, name: string, value: string): boolean {
+  // The parameter of `count_values` names a new label.
   if (node.kind === 'aggregation') return node.parameter?.kind === 'string' && node.parameter.value === name;
   if (node.kind !== 'call') return false;
   const [, target, replacement = '', , regex] = node.args.map((arg) => (arg.kind === 'string' ? arg.value : ''));
+  // `info` can add any label.
   if (target !== name) return node.name === 'info';
   const setsConstant = node.name === 'label_replace' && regex === '.*' && !replacement.includes('$');
   return !setsConstant || replacement === value;
