@@ -20,6 +20,14 @@ function errorsOf(text: string): readonly string[] {
 }
 
 describe('parseRuleFile', () => {
+  it.each([
+    [undefined, true],
+    ['prometheus', false],
+  ])('with the language logsql, accepts LogsQL in a group of type %s: %s', (type, ok) => {
+    const text = JSON.stringify({ groups: [{ name: 'a', type, rules: [{ alert: 'A', expr: '* | count()' }] }] });
+    expect(parseRuleFile('rules.yml', text, { ...options, language: 'logsql' })).toMatchObject({ ok });
+  });
+
   it('reads recording rules, and settings of vmalert and Tocsin', () => {
     const [group] = groupsOf(`
 groups:
