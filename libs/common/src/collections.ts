@@ -62,6 +62,11 @@ export function addCount<Key>(countsByKey: Map<Key, number>, key: Key, amount = 
   return count;
 }
 
+/** Adds `amount` to the count for `key`, and deletes the entry if the result is 0. */
+export function addOrDelete<Key>(countsByKey: Map<Key, number>, key: Key, amount: number): void {
+  if (amount !== 0 && addCount(countsByKey, key, amount) === 0) countsByKey.delete(key);
+}
+
 /** Returns the sum of the values of all items. */
 export function sumBy<Item>(items: Iterable<Item>, getValue: (item: Item) => number): number {
   let sum = 0;

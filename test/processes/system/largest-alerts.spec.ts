@@ -92,7 +92,7 @@ describe.concurrent('a notifier with a small heap', () => {
   it.each([
     ['annotation', (summary: string) => ({ labels: { alertname: 'Long' }, annotations: { summary } })],
     ['group label', (alertname: string) => ({ labels: { alertname } })],
-  ])('sends the longest %s that templates can render through every integration', async (_, toAlert) => {
+  ])('sends the longest accepted %s through every integration', async (_, toAlert) => {
     const receiver = everyKind('team', await started.add(FakeServices.start()));
     const notifier = await started.add(await startNotifier({ config: toConfig(receiver), env, flags }));
     let length = 900_000;

@@ -35,7 +35,7 @@ export class KeptAlertsService {
 
   constructor(
     options: MemoryOptions,
-    private readonly intake: MemoryBudgetService,
+    private readonly budget: MemoryBudgetService,
     alertStore: AlertStore,
     active: ActiveDispatch,
     private readonly connection: StateConnection,
@@ -46,7 +46,7 @@ export class KeptAlertsService {
     const listReceivers = (alert: Alert) => active.groups.listGroupsForAlert(alert).map(({ route }) => route.receiver);
     this.kept = new KeptAlerts(alertStore.alerts, listReceivers, getBudgetBytes(options.heapLimitBytes) * BUDGET_SHARE);
     // A flush would report an alert as resolved if its refresh is still waiting here.
-    downtime.holdWhile(() => this.kept.size > 0);
+    downtime.setWaitingAlertsCheck(() => this.kept.size > 0);
   }
 
   /** Like `MemoryBudgetService.ingest`. It throws even if it keeps the alerts, because a crash would lose them. */
@@ -54,7 +54,7 @@ export class KeptAlertsService {
     try {
       return await this.store({ alerts, sender, atMs: nowMs });
     } catch (error) {
-      // Without Redis, the store itself keeps what it can't write.
+      // On a single server, the disk store itself keeps what it can't write.
       if (this.connection.status() !== null) this.keep(alerts, { sender, atMs: nowMs });
       throw error;
     }
@@ -67,7 +67,7 @@ export class KeptAlertsService {
   }
 
   private async store({ alerts, atMs, sender }: KeptBatch): Promise<BudgetRejection | null> {
-    const rejection = await this.intake.ingest(alerts, atMs, sender);
+    const rejection = await this.budget.ingest(alerts, atMs, sender);
     if (this.kept.size > 0) this.remove(alerts);
     return rejection;
   }
@@ -85,7 +85,7 @@ export class KeptAlertsService {
 
   private remove(alerts: readonly Alert[]): void {
     const nowMs = this.clock.nowMs();
-    for (const alert of alerts) this.kept.removeUpTo(alert, nowMs);
+    for (const alert of alerts) this.kept.removeIfSuperseded(alert, nowMs);
     if (this.kept.size === 0) this.hasLoggedOverflow = false;
   }
 

@@ -23,7 +23,7 @@ describe('KeptAlerts', () => {
     const { kept, add } = setUp();
     const at = (alertname: string, updatedAtMs: number) => message(alertname, 0, { updatedAtMs });
     for (const alert of [at('A', 1_000), at('B', 2_000), at('A', 4_000), at('A', 3_000)]) add(alert);
-    kept.removeUpTo(at('A', 3_000), NOW_MS);
+    kept.removeIfSuperseded(at('A', 3_000), NOW_MS);
     expect(kept.listBatches()).toEqual([
       { sender: 'a', atMs: 1_000, alerts: [at('A', 4_000)] },
       { sender: 'a', atMs: 2_000, alerts: [at('B', 2_000)] },
@@ -47,7 +47,7 @@ describe('KeptAlerts', () => {
     const accepted = hundred('Flood').filter(add);
     expect(accepted.length).toBeLessThan(10);
     expect(add(message('Other'))).toBe(true);
-    for (const alert of [...accepted, message('Other')]) kept.removeUpTo(alert, NOW_MS);
+    for (const alert of [...accepted, message('Other')]) kept.removeIfSuperseded(alert, NOW_MS);
     expect(hundred('Storm').filter(add)).toHaveLength(accepted.length);
   });
 
@@ -55,6 +55,13 @@ describe('KeptAlerts', () => {
     const { add } = setUp([], 80_000);
     expect(hundred('Flood').every(add)).toBe(false);
     expect(add(anAlertWith({ alertname: 'Flood', team: 'shop' }, { endsAtMs: 2 * NOW_MS }))).toBe(true);
+  });
+
+  it.each([{ value: '0' }, { continuedBy: { alertname: 'B' } }])('keeps %j of a resolution', (details) => {
+    const { add, list } = setUp([message('A')]);
+    const resolved = message('A', 0, { endsAtMs: NOW_MS, resolution: { because: 'no-result', ...details } });
+    add(resolved);
+    expect(list()).toEqual([resolved]);
   });
 
   it('resolves a kept alert even if the texts of its resolution are too large', () => {

@@ -1,9 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
-import { addCount } from '@tocsin/common/collections';
+import { addOrDelete } from '@tocsin/common/collections';
 import { isImplausiblyInFuture } from '@tocsin/common/time/set-back';
 import { type Alert, isResolved } from '@tocsin/labels/alert';
 import { readAlertName } from '@tocsin/labels/label-set';
 import type { AlertView } from '../storage/alerts/alert-store';
+import { NAME_FACTOR } from '../storage/alerts/memory-budget';
 import { estimateAlertBytes } from '../storage/alerts/memory-usage';
 import { withStoredTexts } from './admission';
 
@@ -93,7 +94,7 @@ export class KeptAlerts {
   }
 
   /** Removes the kept message that a stored one has made obsolete, if there is one. */
-  removeUpTo(stored: Alert, nowMs: number): void {
+  removeIfSuperseded(stored: Alert, nowMs: number): void {
     const kept = this.messagesByFingerprint.get(stored.fingerprint);
     if (kept !== undefined && !isLater(kept.alert, stored, nowMs)) this.delete(stored.fingerprint);
   }
@@ -101,7 +102,7 @@ export class KeptAlerts {
   /** Returns the form in which a message fits into memory, or null if there is none. */
   private fit(alert: Alert, previous: KeptMessage | undefined, nowMs: number): Omit<KeptMessage, 'arrival'> | null {
     const stored = this.stored.get(alert.fingerprint);
-    if (stored !== undefined && hasSameTexts(alert, stored)) return { alert: shareTexts(alert, stored), charge: null };
+    if (stored !== undefined && canShareTexts(alert, stored)) return { alert: shareTexts(alert, stored), charge: null };
     const allowance = stored === undefined && !isResolved(alert, nowMs) ? this.forNewAlerts : this.forOthers;
     const name = readAlertName(alert.labels);
     const routedName = [name, ...this.listReceivers(alert)].join('\n');
@@ -130,15 +131,15 @@ class Allowance {
 
   hasRoom({ name, routedName, bytes }: Charge): boolean {
     const freeBytes = this.freeBytes - bytes;
-    if ((this.bytesByName.get(name) ?? 0) + bytes <= 2 * freeBytes) return true;
+    if ((this.bytesByName.get(name) ?? 0) + bytes <= NAME_FACTOR * freeBytes) return true;
     return (this.bytesByRoutedName.get(routedName) ?? 0) + bytes <= RECEIVER_SHARE * freeBytes;
   }
 
   /** Counts bytes as used. Negative bytes are released. */
   add({ name, routedName, bytes }: Charge): void {
     this.freeBytes -= bytes;
-    if (addCount(this.bytesByName, name, bytes) === 0) this.bytesByName.delete(name);
-    if (addCount(this.bytesByRoutedName, routedName, bytes) === 0) this.bytesByRoutedName.delete(routedName);
+    addOrDelete(this.bytesByName, name, bytes);
+    addOrDelete(this.bytesByRoutedName, routedName, bytes);
   }
 }
 
@@ -146,8 +147,10 @@ function isLater(alert: Alert, other: Alert, nowMs: number): boolean {
   return alert.updatedAtMs > other.updatedAtMs && !isImplausiblyInFuture(alert.updatedAtMs, nowMs);
 }
 
-function hasSameTexts(a: Alert, b: Alert): boolean {
-  return a.generatorURL === b.generatorURL && isDeepStrictEqual(a.annotations, b.annotations);
+/** Returns whether `shareTexts` would lose nothing of a message. */
+function canShareTexts({ resolution, generatorURL, annotations }: Alert, known: Alert): boolean {
+  if (resolution?.value !== undefined || resolution?.continuedBy !== undefined) return false;
+  return generatorURL === known.generatorURL && isDeepStrictEqual(annotations, known.annotations);
 }
 
 /** Returns the message with the strings of `known`, so that its own can be garbage collected. */

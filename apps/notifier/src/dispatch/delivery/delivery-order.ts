@@ -14,6 +14,9 @@ import {
  */
 const PRIORITY_MS = 7 * 24 * 3_600_000;
 
+/** The queue entry of a canceled notification goes before all others. */
+const CANCELED_PRIORITY_MS = 2 * PRIORITY_MS;
+
 /** An alert name is rare on a receiver while it has at most this many groups there. */
 const MAX_RARE_GROUPS = 10;
 
@@ -117,7 +120,7 @@ export function getDeliveryDueMs(
   nowMs: number,
   flood = NO_FLOOD,
 ): number {
-  if (record.pending === null) return nowMs - 2 * PRIORITY_MS;
+  if (record.pending === null) return nowMs - CANCELED_PRIORITY_MS;
   const firing = alerts.filter(isNotifiedAsFiring);
   const rank = getTopSeverityRank(firing.length > 0 ? firing : alerts);
   const frontMs = nowMs - PRIORITY_MS;
@@ -166,7 +169,7 @@ export function getCallDueMs(
   nowMs: number,
   flood: FloodPlace,
 ): number {
-  if (record.pending === null) return nowMs - 2 * PRIORITY_MS;
+  if (record.pending === null) return nowMs - CANCELED_PRIORITY_MS;
   const frontMs = nowMs - PRIORITY_MS;
   const rank = getTopSeverityRank(open);
   if (!isPageOrFirst(record)) return frontMs + getOffsetMs(record, rank, flood);

@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { addCount } from '@tocsin/common/collections';
+import { addCount, addOrDelete } from '@tocsin/common/collections';
 import { Clock, sleep } from '@tocsin/common/time/clock';
 import { pause } from '@tocsin/common/time/slices';
 import { measureLabels } from '@tocsin/labels/label-set';
@@ -57,7 +57,7 @@ export class LargeDeliveries {
   }
 
   leave({ partition }: Claim): void {
-    if (addCount(this.runningByIntegration, partition, -1) === 0) this.runningByIntegration.delete(partition);
+    addOrDelete(this.runningByIntegration, partition, -1);
   }
 
   /** Resolves when the caller may start rendering. */

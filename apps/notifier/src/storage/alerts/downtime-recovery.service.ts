@@ -83,7 +83,7 @@ export class DowntimeRecoveryService {
   }
 
   /** Makes `isClear` return false while received alerts are waiting to be stored. */
-  holdWhile(hasWaitingAlerts: () => boolean): void {
+  setWaitingAlertsCheck(hasWaitingAlerts: () => boolean): void {
     this.hasWaitingAlerts = hasWaitingAlerts;
   }
 

@@ -1,5 +1,5 @@
 // Estimates the memory that alerts and groups need, including their notifications (ADR 36).
-import { addCount, getOrAdd } from '@tocsin/common/collections';
+import { addCount, addOrDelete, getOrAdd } from '@tocsin/common/collections';
 import { estimateTextBytes } from '@tocsin/common/text';
 import type { Alert } from '@tocsin/labels/alert';
 import type { Labels } from '@tocsin/labels/label-set';
@@ -88,9 +88,4 @@ export class MemoryUsage {
     addOrDelete(ownBytesByName, alertname, bytes);
     addOrDelete(this.receiverCountsByName, alertname, ownBytesByName.size - namesBefore);
   }
-}
-
-/** Adds to a count, and deletes its entry if the result is 0. */
-function addOrDelete(counts: Map<string, number>, key: string, added: number): void {
-  if (added !== 0 && addCount(counts, key, added) === 0) counts.delete(key);
 }
