@@ -28,7 +28,7 @@ describe('QueryProbe', () => {
     expect([probe.state, ...queries]).toEqual(['ok', '* | limit 1 | count()', 'rule0']);
   });
 
-  it.each<[GroupText, typeof isLogsQuery]>([
+  it.each<[GroupText, (extras: QueryExtras) => boolean]>([
     [{ partial_response_strategy: 'abort' }, abortsOnPartialResponse],
     [{ type: 'vlogs' }, isLogsQuery],
   ])('fails with the groups that have %j only if there are no others', async (settings, fails) => {

@@ -100,7 +100,7 @@ function keepTexts(received: readonly Alert[], storedByFingerprint: ReadonlyMap<
   });
 }
 
-/** Returns an update with the stored alert's annotations and generator URL, and without the details of its resolution. */
+/** Returns an update with the stored alert's annotations and generator URL, and without resolution details. */
 export function withStoredTexts(alert: Alert, stored: Alert): Alert {
   // The update still decides whether the alert has data. Otherwise, a timeout could be reported as resolved.
   const { [NO_DATA]: reason = NO_DATA_WITHOUT_REASON, ...others } = stored.annotations;
