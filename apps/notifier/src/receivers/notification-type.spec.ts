@@ -108,7 +108,8 @@ describe('a configured priority', () => {
 
 describe('a long message in Telegram', () => {
   const links = { acknowledge: 'http://tocsin.test/a/x_1', silence: '' };
-  const alerts = [{ ...free, annotations: { description: 'x'.repeat(5_000) } }];
+  // A fallback message shortens each alert, so it takes several to reach the limit.
+  const alerts = Array.from({ length: 3 }, () => ({ ...free, annotations: { description: 'x'.repeat(5_000) } }));
 
   it.each([{}, { parse_mode: '' }, { message: '{{ broken }}' }])('keeps the link to acknowledge with %j', (own) => {
     const config = configOf('telegram', { bot_token: 't', chat_id: 1, ...own });
