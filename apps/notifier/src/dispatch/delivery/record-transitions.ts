@@ -71,7 +71,7 @@ export function decideDeliveryStep(
   const isQueuedPage = pending.calledAtMs !== undefined && wasDelayedByRateLimit(pending, heldBackUntilMs);
   if (isInterrupted(pending, startedAtMs, nowMs) && !isQueuedPage)
     return { kind: 'interrupted', next: { ...record, pending: null }, pending };
-  // Each notifier gets its request in the first attempt. Otherwise, the next flush could start with a broken one again.
+  // Each notifier gets its request in the first round. Otherwise, the next flush could start with a broken one again.
   const isTakingOver = pending.attempts === 0 && (pending.failover?.failures.length ?? 0) > 0;
   if (isOverdue(pending, heldBackUntilMs, nowMs) && !isTakingOver)
     return { kind: 'expired', next: failPending(record, pending, nowMs) };
@@ -251,11 +251,11 @@ export function applyFailure(
 const MIN_TAKEOVER_MS = 60_000;
 
 /**
- * Returns the record after a failed request that another notifier is going to repeat, and when it may do so. The
+ * Returns the record after a failed request of the first round, and when the next notifier may repeat it. The
  * failure doesn't count as an attempt, and there is no backoff.
  *
- * During the first attempt, the deadline moves if it is near, so that a notifier that hangs can't use up the time of
- * the others. `freshDeadlineMs` is the deadline of a notification that is decided now.
+ * The deadline moves if it is near, so that a notifier that hangs can't use up the time of the others.
+ * `freshDeadlineMs` is the deadline of a notification that is decided now.
  */
 export function applyFailover(
   record: NotificationRecord,
@@ -264,8 +264,8 @@ export function applyFailover(
   nowMs: number,
   freshDeadlineMs: number,
 ): { next: NotificationRecord; retryAtMs: number } {
-  const { attempts, queuedMs } = attempted;
-  const takeoverEndMs = attempts === 0 ? Math.min(nowMs + MIN_TAKEOVER_MS, freshDeadlineMs) : nowMs;
+  const { queuedMs } = attempted;
+  const takeoverEndMs = Math.min(nowMs + MIN_TAKEOVER_MS, freshDeadlineMs);
   const deadlineMs = Math.max(attempted.deadlineMs, takeoverEndMs);
   const changes = { ...(queuedMs && { queuedMs }), deadlineMs, lastError: outcome.message };
   const pending = record.pending && { ...record.pending, ...changes };

@@ -68,17 +68,17 @@ export class ScheduleRetryService {
     const noted = setFailover(record, pending, decision.failover);
     const groupIntervalMs = active.groups.group(claim.id)?.route.groupIntervalMs ?? 0;
     const freshDeadlineMs = getDeliveryDeadlineMs(nowMs, groupIntervalMs, integration.limits);
-    // A wait that the receiver asks for applies to every notifier, and never counts as an attempt.
-    const { next, retryAtMs } =
-      decision.kind === 'fail over' && !isShortRateLimit(outcome)
-        ? applyFailover(noted, pending, outcome, nowMs, freshDeadlineMs)
-        : applyFailure(noted, pending, decision.outcome, nowMs, jitter.next());
+    // After the first round, the notifiers take turns with the usual backoff, so they retry no more often than one.
+    const isImmediate = decision.kind === 'fail over' && pending.attempts === 0 && !isShortRateLimit(outcome);
+    const { next, retryAtMs } = isImmediate
+      ? applyFailover(noted, pending, outcome, nowMs, freshDeadlineMs)
+      : applyFailure(noted, pending, decision.outcome, nowMs, jitter.next());
     const countAlerts = (alertname: string): number => active.groups.countAlerts(pending.group.receiver, alertname);
     const flood = getFloodPlace(claim.id, pending.alerts, countAlerts);
     const nextAttemptMs = retryAtMs && (callRetryAtMs ?? retryAtMs);
     // An attempt that the shutdown has canceled keeps its place, because no timer would give it back.
     const isStopped = this.isStopping && outcome.reason === 'contextCanceled' && retryAtMs !== null;
-    const keepsPlace = isStopped || (decision.kind === 'fail over' && nextAttemptMs === nowMs);
+    const keepsPlace = isStopped || (isImmediate && nextAttemptMs === nowMs);
     const placeMs = integration.takesOnlyPages
       ? getCallDueMs(next, pending.alerts.filter(isNotifiedAsFiring), pending.decidedAtMs, flood)
       : getDeliveryDueMs(next, pending.alerts, pending.decidedAtMs, flood);

@@ -103,7 +103,7 @@ describe('a notification in a cluster', () => {
   it('is retried with a backoff, and fails at its deadline, if the receiver is down', async () => {
     const cluster = startCluster({ a: [BUSY], b: [BUSY] }, { retryForMs: 60_000 });
     await fireAndWait(cluster, 1, 65);
-    expect(cluster.requests).toHaveLength(2 * 11);
+    expect(cluster.requests).toHaveLength(12);
     expect(await cluster.records.failedCount()).toBe(1);
   });
 
@@ -145,8 +145,8 @@ describe('a notification in a cluster', () => {
   it('stays no longer than 15 s with a notifier that is known to hang', async () => {
     const cluster = startCluster({ a: [HANGS], b: [DELIVERED, DELIVERED, BUSY, BUSY, DELIVERED] });
     await fireAndWait(cluster, 2, 40);
-    await fireAndWait(cluster, 1, 50);
-    expect(cluster.story().at(-1)).toBe('b delivers at 86');
+    await fireAndWait(cluster, 1, 55);
+    expect(cluster.story().at(-1)).toBe('b delivers at 89');
   });
 
   it("adds each notifier's error to the timeline once", async () => {
