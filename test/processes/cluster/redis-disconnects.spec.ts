@@ -19,6 +19,9 @@ receivers:
     webhook_configs: [{ url: "${url}" }]
 `;
 
+/** Longer than the test. Its cuts follow each other so closely that they would add up to an outage otherwise. */
+const GRACE_MS = 600_000;
+
 /** The commands that are sent to Redis for an alert, and how to recognise them. */
 const MOMENTS = {
   'alerts are stored': (text) => text.includes('alert-change-marks') && text.includes('"labels"'),
@@ -42,7 +45,7 @@ describe('lost connection to Redis', () => {
       const place = { url: proxy.url, prefix: redis.prefix };
       members.push({
         proxy,
-        notifier: await started.add(InProcessNotifier.start(config(sink.url), new MovableClock(), place)),
+        notifier: await started.add(InProcessNotifier.start(config(sink.url), new MovableClock(), place, GRACE_MS)),
       });
     }
     const [first] = members;
