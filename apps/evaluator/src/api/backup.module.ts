@@ -1,7 +1,7 @@
 import { Module } from '@nestjs/common';
 import { factory } from '@tocsin/common/lifecycle/factory.provider';
 import { SnapshotController, SnapshotSource } from '@tocsin/state/backup/snapshot.controller';
-import { OutageMode } from '../state/outage-mode';
+import { OutageMode } from '../cluster/outage-mode';
 
 /**
  * Serves the backup endpoint of an evaluator that runs without a notifier. The `SnapshotSource` has no entries, because

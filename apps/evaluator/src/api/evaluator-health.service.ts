@@ -4,11 +4,11 @@ import { Clock } from '@tocsin/common/time/clock';
 import { LastReload } from '@tocsin/config/last-reload.service';
 import { Instance } from '@tocsin/state/instance/instance-registry';
 import { toMember } from '@tocsin/state/instance/member-report';
+import { OutageMode } from '../cluster/outage-mode';
 import { ConfigOptions } from '../config/config.loader';
 import { ActiveFiles } from '../config/evaluator-files.loader';
 import { DatasourceService } from '../datasource/datasource.service';
 import { GroupStatesService } from '../state/group-states.service';
-import { OutageMode } from '../state/outage-mode';
 import { listEvaluatorFiles, summarizeRules } from './rules-health';
 
 /** Collects the facts from which a notifier computes its health checks of targets, rules, and configuration. */

@@ -3,11 +3,11 @@ import { RELAXED_WRITE_MS } from '@tocsin/state/disk/disk-table';
 import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
 import { DiskBackend } from '@tocsin/state/instance/backend.client';
 import { Instance, type InstanceRegistry, SingleInstanceRegistry } from '@tocsin/state/instance/instance-registry';
+import { NO_OUTAGE, type OutageMode } from '../cluster/outage-mode';
 import { openDiskSamples } from '../recording/remote-write/disk-sample-queue';
 import type { SampleQueues } from '../recording/remote-write/sample-queue';
 import { DiskRuleStateStore } from '../state/disk-rule-state.store';
 import { EVALUATIONS_QUEUE } from '../state/evaluation-queue-names';
-import { NO_OUTAGE, type OutageMode } from '../state/outage-mode';
 import { decodeRule, decodeSummary } from '../state/rule-state-codec';
 import type { GroupStores } from './outage/switched-groups.store';
 

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { Platform } from '@tocsin/state/instance/platform';
 import { isInstanceLive } from '@tocsin/state/instance/redis-instance-registry';
-import { OutageMode } from '../state/outage-mode';
+import { OutageMode } from '../cluster/outage-mode';
 
 /** The notifiers that share this evaluator's Redis. */
 export abstract class NotifierRegistry {

@@ -5,8 +5,8 @@ import type { RedisBackend } from '@tocsin/state/instance/backend.client';
 import { Platform } from '@tocsin/state/instance/platform';
 import { readAlertsQueueStatus } from '@tocsin/state/queue/queue-status.client';
 import { observeAlertsQueue } from '@tocsin/state/queue/queue.metrics';
+import { OutageMode } from '../cluster/outage-mode';
 import { EvaluatorMetrics } from '../rules/metrics/evaluator.metrics';
-import { OutageMode } from '../state/outage-mode';
 import { AlertmanagerAlertSender } from './alertmanager-alert.sender';
 import { CombinedAlertSender } from './combined-alert.sender';
 

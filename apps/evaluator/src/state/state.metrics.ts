@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
+import { OutageMode } from '../cluster/outage-mode';
 import { EvaluatorMetrics } from '../rules/metrics/evaluator.metrics';
-import { OutageMode } from './outage-mode';
 
 /** Reports unreadable rows and outage mode on each scrape. */
 @Injectable()

@@ -1,13 +1,13 @@
 import { nullLog } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { Instance } from '@tocsin/state/instance/instance-registry';
+import { NO_OUTAGE, type OutageMode } from '../cluster/outage-mode';
 import { encodeHealth, PublishedHealth } from '../cluster/replica-health';
 import { ReplicaHealthService } from '../cluster/replica-health.service';
 import type { ActiveFiles } from '../config/evaluator-files.loader';
 import type { Datasource } from '../datasource/datasource';
 import { ClaimOrderService } from '../evaluation/scheduling/claim-order.service';
 import type { RuleGroup } from '../rules/rule-group';
-import { NO_OUTAGE, type OutageMode } from '../state/outage-mode';
 
 interface ReplicaSetup {
   readonly name: string;

@@ -1,6 +1,7 @@
 import type { Log } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { type InstanceRegistry, SingleInstanceRegistry } from '@tocsin/state/instance/instance-registry';
+import { NO_OUTAGE, type OutageMode } from '../cluster/outage-mode';
 import type { Datasource } from '../datasource/datasource';
 import { EvaluateGroupService } from '../evaluation/evaluate-group.service';
 import { EvaluateRuleService } from '../evaluation/evaluate-rule.service';
@@ -21,7 +22,6 @@ import type { ActiveRules } from '../rules/active-rules';
 import type { EvaluatorMetrics } from '../rules/metrics/evaluator.metrics';
 import type { AlertSender } from '../sending/alerts-to-send';
 import type { GroupStatesService } from '../state/group-states.service';
-import { NO_OUTAGE, type OutageMode } from '../state/outage-mode';
 
 /** What a test supplies in place of the modules that `EvaluationModule` imports. */
 export interface EvaluatorSetup {

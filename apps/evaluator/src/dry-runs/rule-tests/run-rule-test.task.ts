@@ -8,6 +8,7 @@ import { parseSeries, type SeriesDescription } from '@tocsin/promql/parse-series
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { SingleInstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import type { AlertsMessage } from '@tocsin/state/queue/alerts.queue';
+import { NO_OUTAGE } from '../../cluster/outage-mode';
 import type { Datasource } from '../../datasource/datasource';
 import { SeriesDatasource } from '../../datasource/series-datasource.client';
 import { EvaluateGroupService } from '../../evaluation/evaluate-group.service';
@@ -32,7 +33,6 @@ import type { AlertSender } from '../../sending/alerts-to-send';
 import { NO_ALERTS } from '../../state/alert-state';
 import { DiskRuleStateStore } from '../../state/disk-rule-state.store';
 import { type GroupState, GroupStatesService } from '../../state/group-states.service';
-import { NO_OUTAGE } from '../../state/outage-mode';
 import { NEVER_ABORTED } from '../never-aborted';
 import { compareAlerts, compareSamples, type RuleTestFailure } from './compare-results';
 import { explainMissingAlert } from './explain-missing-alert.service';

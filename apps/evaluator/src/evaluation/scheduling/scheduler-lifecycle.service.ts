@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
-import { OutageMode } from '../../state/outage-mode';
+import { OutageMode } from '../../cluster/outage-mode';
 import { RuleGroupsService } from '../system-alerts/rule-groups.service';
 import { GroupSchedulerService } from './group-scheduler.service';
 
