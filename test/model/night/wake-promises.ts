@@ -126,7 +126,9 @@ function getDelayMs({ played }: Facts, contact: string): number {
 /** Returns whether this is surely the first attempt of a page, rather than a retry or a replacement. */
 function isNewPage(facts: Facts, pages: readonly Sent[], page: Sent): boolean {
   const before = pages.slice(0, pages.indexOf(page)).findLast(({ contact }) => contact === page.contact);
-  const isSettled = before === undefined || before.was === 'works' || before.was === 'rejects';
+  // A rejection isn't final while another notifier fails for a reason that may be temporary.
+  const isRejectionFinal = (facts.played.night.brokenNotifier?.requests ?? 'are rejected') === 'are rejected';
+  const isSettled = before === undefined || before.was === 'works' || (before.was === 'rejects' && isRejectionFinal);
   if (!isSettled && before.atMs > page.decidedMs - RETRIED_MS) return false;
   return !facts.isDisturbed(page.decidedMs - RETRIED_MS, page.atMs);
 }
