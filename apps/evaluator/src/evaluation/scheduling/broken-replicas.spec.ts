@@ -223,11 +223,11 @@ describe('an evaluator with a built-in metrics store', () => {
     expect(cluster.listResolved()).toEqual([]);
   });
 
-  it("resolves nothing in outage mode while it can't scrape", async () => {
+  it.each([2, 60])('resolves nothing in outage mode if it lost its targets %i s earlier', async (seconds) => {
     const { cluster, one, other } = await startPair();
     one.targetsDown = 10;
     one.respond = () => 'is empty';
-    await cluster.clock.advance(MINUTE);
+    await cluster.clock.advance(seconds * SECOND);
     await other.scheduler.stop();
     Object.assign(one.outage, { isAvailable: false, isInOutageMode: true });
     expect(await one.evaluatesWithin(MINUTE)).toBe(true);
