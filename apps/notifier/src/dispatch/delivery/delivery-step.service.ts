@@ -6,10 +6,10 @@ import { expandNotification } from '../../storage/notifications/alert-references
 import { isPageQueued } from '../../storage/notifications/delivery';
 import { isHistoryLost, type NotificationRecord } from '../../storage/notifications/notification-record';
 import { ActiveDispatch } from '../active-dispatch';
-import { FailoverService } from '../failover/failover.service';
 import { AttemptDeliveryService } from './attempt-delivery.service';
 import { type AdmittedDelivery, DeliveryGates } from './delivery-gates.service';
 import { DeliveryOutcomesService } from './delivery-outcomes.service';
+import { FailoverService } from './failover.service';
 import type { CallSeat } from './phone-call.task';
 import { decideDeliveryStep } from './record-transitions';
 import { extendDeadline, isRepeatedlyUnfinished } from './unfinished-attempts';

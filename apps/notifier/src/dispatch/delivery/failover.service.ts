@@ -6,10 +6,10 @@ import type { Claim } from '@tocsin/state/due-queue/due-queue';
 import type { Integration } from '../../storage/notifications/integration';
 import type { PendingNotification } from '../../storage/notifications/notification-record';
 import { ActiveDispatch } from '../active-dispatch';
-import { DeliveryGates } from '../delivery/delivery-gates.service';
-import { decideTurn, getFailoverTimeoutMs, type Turn } from './failover';
-import { type EndedRequest, FaultDetector } from './fault-detector';
-import { type PeerReport, Peers, type Takeover } from './peers';
+import { decideTurn, getFailoverTimeoutMs, type Turn } from '../failover/failover';
+import { type EndedRequest, FaultDetector } from '../failover/fault-detector';
+import { type PeerReport, Peers, type Takeover } from '../failover/peers';
+import { DeliveryGates } from './delivery-gates.service';
 
 /** The number of notifications whose yields are counted. Beyond it, the count that has been idle longest is dropped. */
 const MAX_COUNTED = 10_000;
