@@ -1,5 +1,6 @@
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { SmtpPeer } from '@tocsin/notifier/receivers/integrations/email/testing/smtp-peer';
+import type { Email } from 'postal-mime';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Started } from '../support/started';
 import { TempDirectory } from '../support/temp-directory';
@@ -9,14 +10,8 @@ import { NOON_MS } from './support/notifier-run';
 const started = new Started();
 afterEach(() => started.stopAll());
 
-interface ReceivedEmail {
-  readonly headers: string;
-  readonly text: string;
-  readonly html: string;
-}
-
 /** Fires one alert, and returns the email that pages Alice. `templates` is a Go template file. */
-async function fireAlert(global: object, templates = ''): Promise<ReceivedEmail> {
+async function fireAlert(global: object, templates = ''): Promise<Email> {
   const smtp = await started.add(SmtpPeer.start());
   const directory = await started.add(new TempDirectory());
   const onCall = {
@@ -43,9 +38,9 @@ async function fireAlert(global: object, templates = ''): Promise<ReceivedEmail>
   await notifier.pass(10_000);
   await expect.poll(() => smtp.mails.length, { timeout: 30_000 }).toBe(2);
 
-  const raw = smtp.mails.find(({ to }) => to.includes('alice@example.org'))?.text ?? '';
-  const [headers = '', text = '', html = ''] = raw.replaceAll('=\r\n', '').split(/Content-Type: text\/.*\r\n\r\n/);
-  return { headers, text, html };
+  const page = smtp.mails.find(({ to }) => to.includes('alice@example.org'));
+  if (page === undefined) throw new Error('Alice got no email');
+  return page.parsed;
 }
 
 describe('a page by email', () => {
@@ -55,7 +50,7 @@ describe('a page by email', () => {
       const page = await fireAlert({ template_language: language });
       expect(page.text).toMatch(/Acknowledge: http:\/\/tocsin\.test\/a\/.*You are on call for team\..*DiskFull/s);
       expect(page.html).toContain('http://tocsin.test/a/');
-      expect(page.headers).toMatch(/^Subject: \[FIRING:1\] +\(DiskFull db1\)/m);
+      expect(page.subject).toMatch(/^\[FIRING:1\] +\(DiskFull db1\)/);
       for (const part of [page.text, page.html]) expect(part).toContain('No data: db1 is down');
     },
   );

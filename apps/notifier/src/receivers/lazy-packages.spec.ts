@@ -25,6 +25,8 @@ describe('the notifier bundle', () => {
     expect([...new Set(imports)].sort()).toEqual([
       'dynamic-import @aws-sdk/client-sns',
       'dynamic-import @aws-sdk/credential-providers',
+      'dynamic-import nodemailer/lib/mime-funcs',
+      'dynamic-import nodemailer/lib/mime-node',
       'dynamic-import nodemailer/lib/smtp-connection',
     ]);
   });

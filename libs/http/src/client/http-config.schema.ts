@@ -14,7 +14,7 @@ import {
   withDefault,
 } from '@tocsin/config/decode';
 import { Secret } from '@tocsin/config/secret';
-import { toCanonicalHeaderName } from '@tocsin/go/encoding/mime-encoding';
+import { toCanonicalHeaderName } from '@tocsin/go/encoding/header-name';
 import { quote } from '@tocsin/go/text/quote';
 import {
   type Authorization,

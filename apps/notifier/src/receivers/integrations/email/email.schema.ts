@@ -1,4 +1,4 @@
-import { toCanonicalHeaderName } from '@tocsin/go/encoding/mime-encoding';
+import { toCanonicalHeaderName } from '@tocsin/go/encoding/header-name';
 import type { TextMap } from '@tocsin/go/maps';
 import { quote } from '@tocsin/go/text/quote';
 import { NO_TLS_CONFIG } from '@tocsin/http/client/http-config';

@@ -1,11 +1,16 @@
 import { once } from 'node:events';
 import { type AddressInfo } from 'node:net';
-import { SMTPServer, type SMTPServerOptions } from 'smtp-server';
+import { text as readText } from 'node:stream/consumers';
+import PostalMime, { type Email } from 'postal-mime';
+import { SMTPServer, type SMTPServerOptions, type SMTPServerSession } from 'smtp-server';
 
 export interface ReceivedMail {
   readonly from: string;
   readonly to: readonly string[];
+  /** The message as it was transmitted. */
   readonly text: string;
+  /** The message as a mail program reads it. */
+  readonly parsed: Email;
   /** The host name in the greeting of the client. */
   readonly hello: string;
   /** Whether the connection used TLS. */
@@ -32,20 +37,9 @@ export class SmtpPeer {
         done();
       },
       onData: (stream, session, done) => {
-        const chunks: Buffer[] = [];
-        stream.on('data', (chunk: Buffer) => chunks.push(chunk));
-        stream.on('end', () => {
-          const { mailFrom, rcptTo } = session.envelope;
-          this.mails.push({
-            from: mailFrom ? mailFrom.address : '',
-            to: rcptTo.map(({ address }) => address),
-            text: Buffer.concat(chunks).toString(),
-            hello: String(session.hostNameAppearsAs),
-            secure: session.secure,
-            user: String(session.user ?? ''),
-          });
-          done();
-        });
+        readText(stream)
+          .then((text) => this.store(text, session))
+          .then(() => done(), done);
       },
       ...options,
     });
@@ -60,6 +54,19 @@ export class SmtpPeer {
     const listening = peer.server.listen(0, '127.0.0.1');
     await once(listening, 'listening');
     return peer;
+  }
+
+  private async store(text: string, session: SMTPServerSession): Promise<void> {
+    const { mailFrom, rcptTo } = session.envelope;
+    this.mails.push({
+      from: mailFrom ? mailFrom.address : '',
+      to: rcptTo.map(({ address }) => address),
+      text,
+      parsed: await PostalMime.parse(text),
+      hello: String(session.hostNameAppearsAs),
+      secure: session.secure,
+      user: String(session.user ?? ''),
+    });
   }
 
   get port(): number {
