@@ -3,6 +3,7 @@ import { useMutation, useQueryClient } from '@tanstack/react-query';
 import type { HealthProblem } from '@tocsin/api/health';
 import { useAccess } from '../access/use-access';
 import { requestChange } from '../api/request.client';
+import { useAddress } from '../browser/use-address';
 import { ProblemRow, Rows } from '../components/card';
 import { LinkButton } from '../components/link-button';
 import { showFailure } from '../components/toast';
@@ -14,21 +15,26 @@ import { HEALTH_PATH } from './use-health';
 export function ProblemRows({ problems }: { problems: readonly HealthProblem[] }) {
   return (
     <Rows label="Problems">
-      {problems.map(({ check, status, title, detail, sender }) => (
-        <ProblemRow
-          key={title}
-          tone={status}
-          title={title}
-          href={CHECKS[check].href}
-          detail={<HealthSentence text={detail} />}
-        >
-          {sender !== undefined && <ForgetButton sender={sender} />}
-          <LinkButton className="for-desktop" size="xs" href={CHECKS[check].href}>
-            {CHECKS[check].linkText}
-          </LinkButton>
-        </ProblemRow>
+      {problems.map((problem) => (
+        <HealthProblemRow key={problem.title} problem={problem} />
       ))}
     </Rows>
+  );
+}
+
+function HealthProblemRow({ problem: { check, status, title, detail, sender } }: { problem: HealthProblem }) {
+  const { href, linkText } = CHECKS[check];
+  const [screen] = useAddress().path;
+  const row = { tone: status, title, detail: <HealthSentence text={detail} /> };
+  // A link to the screen that is already open would do nothing.
+  if (href === `#/${screen}`) return <ProblemRow {...row} />;
+  return (
+    <ProblemRow {...row} href={href}>
+      {sender !== undefined && <ForgetButton sender={sender} />}
+      <LinkButton className="for-desktop" size="xs" href={href}>
+        {linkText}
+      </LinkButton>
+    </ProblemRow>
   );
 }
 
