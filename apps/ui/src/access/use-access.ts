@@ -2,6 +2,7 @@ import { hasRole, type Me } from '@tocsin/api/access';
 import type { Labels } from '@tocsin/api/labels';
 import type { Silence } from '@tocsin/api/silences';
 import { matcherFromApi } from '@tocsin/labels/matchers/api-matcher';
+import { useSharedValue } from '../browser/shared-value';
 import { IS_SHADOW } from '../shadow/shadow.client';
 import { coversAlert, coversSilence } from './only';
 import { type Session, session } from './session.client';
@@ -25,7 +26,7 @@ export interface Access {
 
 /** Returns what the user may do, which is nothing until the notifier has responded. */
 export function useAccess(): Access {
-  return toAccess(session.use());
+  return toAccess(useSharedValue(session));
 }
 
 /** Returns the same as `useAccess`, for event handlers. */

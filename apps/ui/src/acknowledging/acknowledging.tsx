@@ -8,7 +8,7 @@ import { useState } from 'react';
 import { getAccess } from '../access/use-access';
 import { getErrorMessage, NoResponseError } from '../api/request.client';
 import { getUserName } from '../browser/local-storage.client';
-import { SharedValue } from '../browser/shared-value';
+import { SharedValue, useSharedValue } from '../browser/shared-value';
 import { Dialog, NAME_MISSING, UserNameField, useSending } from '../components/dialog';
 import classes from '../components/dialog.module.css';
 import { LinkedText } from '../components/links';
@@ -159,7 +159,7 @@ function toPrefix(name: string): string {
 
 /** Renders the acknowledge dialog if it is open. */
 export function AcknowledgeDialogHost() {
-  const opened = dialog.use();
+  const opened = useSharedValue(dialog);
   return (
     opened && <AcknowledgeDialog key={opened.alerts.map(({ fingerprint }) => fingerprint).join(' ')} opened={opened} />
   );
@@ -192,7 +192,7 @@ function AcknowledgeDialog({ opened }: { opened: OpenDialog }) {
   const [timedOut, setTimedOut] = useState<{ readonly before: Acknowledgement | null } | null>(null);
   const hasWorked = timedOut !== null && timedOut.before?.at !== current?.at;
 
-  const send = (change: () => Promise<void>, failed: string): Promise<void> =>
+  const send = (change: () => Promise<void>, failed: string): void =>
     sendChange(
       () =>
         change().catch((error: unknown) => {
@@ -211,7 +211,7 @@ function AcknowledgeDialog({ opened }: { opened: OpenDialog }) {
       ...(note.trim() !== '' && { note: note.trim() }),
       ...(until !== undefined && { until }),
     };
-    void send(async () => {
+    send(async () => {
       const acknowledged = await acknowledgeAlerts(target, body);
       // The user may have navigated away and opened the dialog for other alerts in the meantime.
       if (dialog.get() === opened) closeDialog();
@@ -263,7 +263,7 @@ function AcknowledgeDialog({ opened }: { opened: OpenDialog }) {
               color="gray"
               disabled={isSending}
               onClick={() =>
-                void send(() => unacknowledge(target, name.trim(), current.by).then(closeDialog), 'Still acknowledged')
+                send(() => unacknowledge(target, name.trim(), current.by).then(closeDialog), 'Still acknowledged')
               }
             >
               Unacknowledge

@@ -56,7 +56,7 @@ function ReassignDialog({ target, alertName, onClose }: DialogProps) {
       const close = showToast('reassigned', <Toast>Reassigned. Tocsin is paging {assignees.join(' and ')}.</Toast>);
       setTimeout(close, TOAST_MS);
     };
-    void send(reassign, (reason) => `Not reassigned: ${reason}`);
+    send(reassign, (reason) => `Not reassigned: ${reason}`);
   };
 
   return (

@@ -1,5 +1,6 @@
 import { hasRole } from '@tocsin/api/access';
 import { type ReactNode, useEffect } from 'react';
+import { useSharedValue } from '../browser/shared-value';
 import { Loading } from '../components/states';
 import { Toasts } from '../components/toast';
 import { useLive } from '../live/use-live';
@@ -11,7 +12,7 @@ const REFRESH_MS = 60_000;
 
 /** Renders `children` unless the user has to sign in first, or may not read. */
 export function LoginGate({ children }: { children: ReactNode }) {
-  const current = session.use();
+  const current = useSharedValue(session);
   // The notifier closes the event stream when the session ends, so a change of the connection is the time to ask.
   const isDisconnected = useLive().connection.phase === 'disconnected';
   useEffect(() => {

@@ -1,5 +1,5 @@
 import { unique } from '@tocsin/common/collections';
-import { SharedValue } from './shared-value';
+import { SharedValue, useSharedValue } from './shared-value';
 
 /** Reads a JSON value from local storage. Returns null if the key is missing or its value is invalid. */
 export function readStored<Value>(key: string): Value | null {
@@ -32,7 +32,7 @@ const current = new SharedValue<Settings>({ ...defaults, ...readStored<Partial<S
 
 /** Returns this browser's settings, and rerenders the component when they change. */
 export function useSettings(): Settings {
-  return current.use();
+  return useSharedValue(current);
 }
 
 export function changeSettings(changes: Partial<Settings>): void {
@@ -57,7 +57,7 @@ const userName = new SharedValue(getUserName());
 
 /** Returns the same as `getUserName`, and rerenders the component when the name changes. */
 export function useUserName(): string {
-  return userName.use();
+  return useSharedValue(userName);
 }
 
 export function rememberUserName(name: string): void {

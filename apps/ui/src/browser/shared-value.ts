@@ -13,13 +13,13 @@ export class SharedValue<T> {
     for (const listener of this.listeners) listener();
   }
 
-  /** Returns the value and rerenders the component when it changes. This is a React hook. */
-  use(): T {
-    return useSyncExternalStore(this.subscribe, this.get);
-  }
-
   readonly subscribe = (listener: () => void): (() => void) => {
     this.listeners.add(listener);
     return () => void this.listeners.delete(listener);
   };
+}
+
+/** Returns the current value, and rerenders the component when it changes. */
+export function useSharedValue<T>(shared: SharedValue<T>): T {
+  return useSyncExternalStore(shared.subscribe, shared.get);
 }

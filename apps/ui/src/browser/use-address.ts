@@ -1,6 +1,6 @@
 import type { TextMap } from '@tocsin/go/maps';
 import { type Address, formatAddress, param, type Params, parseAddress, withParams } from './address';
-import { SharedValue } from './shared-value';
+import { SharedValue, useSharedValue } from './shared-value';
 
 const current = new SharedValue<Address>(parseAddress(location.hash));
 
@@ -13,7 +13,7 @@ addEventListener('hashchange', refreshAddress);
 
 /** Returns the parsed URL hash, and rerenders the component when it changes. */
 export function useAddress(): Address {
-  return current.use();
+  return useSharedValue(current);
 }
 
 /** Navigates to an overlay, such as the alert panel, in a way that lets the browser's Back button close it. */

@@ -1,4 +1,5 @@
 import { Modal, TextInput } from '@mantine/core';
+import { useMutation } from '@tanstack/react-query';
 import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { useAccess } from '../access/use-access';
 import { getErrorMessage } from '../api/request.client';
@@ -31,31 +32,43 @@ export function Dialog({ title, isSending = false, onClose, children }: DialogPr
   );
 }
 
+interface Submission {
+  readonly change: () => Promise<void>;
+  /** Formats the error. `isToast` is true if the user has left the dialog, so that the error appears as a toast. */
+  readonly formatFailure: (reason: string, isToast: boolean) => string;
+}
+
 /**
  * Tracks a dialog's or form's request: whether it is in flight, and its error message. `isSending` stays true after a
  * success, because the dialog is about to close.
  */
 export function useSending() {
-  const [isSending, setSending] = useState(false);
   const [failure, setFailure] = useState('');
-  const isShown = useRef(true);
-  useEffect(() => () => void (isShown.current = false), []);
+  const isMounted = useRef(false);
+  useEffect(() => {
+    isMounted.current = true;
+    return () => void (isMounted.current = false);
+  }, []);
+  // A mutation disables the buttons only after a timer, which a double click can overtake in a busy browser.
+  const hasStarted = useRef(false);
 
-  // `formatFailure` formats the error. `isToast` is true if the user has left the dialog, so the error appears as a
-  // toast.
-  const send = async (change: () => Promise<void>, formatFailure: (reason: string, isToast: boolean) => string) => {
-    setSending(true);
+  const { mutate, isPending, isSuccess } = useMutation({
+    mutationFn: ({ change }: Submission) => change(),
+    onError: (error, { formatFailure }) => {
+      hasStarted.current = false;
+      const text = formatFailure(getErrorMessage(error), !isMounted.current);
+      if (isMounted.current) setFailure(text);
+      else showFailure(text, text);
+    },
+  });
+
+  const send = (change: Submission['change'], formatFailure: Submission['formatFailure']): void => {
+    if (hasStarted.current) return;
+    hasStarted.current = true;
     setFailure('');
-    try {
-      await change();
-    } catch (error) {
-      const text = formatFailure(getErrorMessage(error), !isShown.current);
-      if (!isShown.current) showFailure(text, text);
-      setFailure(text);
-      setSending(false);
-    }
+    mutate({ change, formatFailure });
   };
-  return { isSending, failure, setFailure, send };
+  return { isSending: isPending || isSuccess, failure, setFailure, send };
 }
 
 /** The error that a dialog shows if the user submits it without a name. */

@@ -1,6 +1,6 @@
 import { VisuallyHidden } from '@mantine/core';
 import { type ReactNode, useEffect } from 'react';
-import { SharedValue } from '../browser/shared-value';
+import { SharedValue, useSharedValue } from '../browser/shared-value';
 
 /** Renders a heading for screen readers, for screens that have no visible one. */
 export function PageTitle({ children }: { children: string }) {
@@ -29,5 +29,5 @@ export function usePageTitle(title: string): void {
 
 /** Returns the title that was set with `usePageTitle`, or ''. */
 export function useNamedTitle(): string {
-  return namedTitle.use();
+  return useSharedValue(namedTitle);
 }

@@ -1,6 +1,6 @@
 import { Button } from '@mantine/core';
 import { Fragment, type ReactNode, useEffect, useState } from 'react';
-import { SharedValue } from '../browser/shared-value';
+import { SharedValue, useSharedValue } from '../browser/shared-value';
 import { useAddress } from '../browser/use-address';
 import classes from './toast.module.css';
 import { getErrorMessage } from '../api/request.client';
@@ -22,7 +22,7 @@ export function showToast(key: string, toast: ReactNode): () => void {
 export function Toasts() {
   return (
     <div className={classes.toasts}>
-      {[...toasts.use()].map(([key, toast]) => (
+      {[...useSharedValue(toasts)].map(([key, toast]) => (
         <Fragment key={key}>{toast}</Fragment>
       ))}
     </div>

@@ -1,7 +1,7 @@
 import { notifyManager, useQueryClient } from '@tanstack/react-query';
 import { useCallback, useLayoutEffect, useSyncExternalStore } from 'react';
 import { LostRequests } from '../api/lost-requests.client';
-import { SharedValue } from '../browser/shared-value';
+import { SharedValue, useSharedValue } from '../browser/shared-value';
 import { live } from '../live/use-live';
 
 /** The lost requests of this tab. */
@@ -32,5 +32,5 @@ export function useNeedsRetryBanner(): boolean {
     [client],
   );
   const hasStoppedQuery = useSyncExternalStore(subscribe, () => lostRequests.hasStoppedQuery(client));
-  return shownRetryButtons.use() === 0 && hasStoppedQuery;
+  return useSharedValue(shownRetryButtons) === 0 && hasStoppedQuery;
 }

@@ -1,6 +1,6 @@
 import { useSyncExternalStore } from 'react';
 import { apiUrl, setTimeoutListener } from '../api/request.client';
-import { SharedValue } from '../browser/shared-value';
+import { SharedValue, useSharedValue } from '../browser/shared-value';
 import { type LiveState, LiveStore, OpenWindows } from './live.store';
 
 const [page] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
@@ -21,7 +21,7 @@ export function setPaused(isPaused: boolean): void {
 
 /** Returns the current alerts, groups, and silences or, while live updates are paused, those from before the pause. */
 export function useShownState(): LiveState {
-  const frozen = paused.use();
+  const frozen = useSharedValue(paused);
   return useSyncExternalStore(live.subscribe, () => frozen ?? live.get());
 }
 
@@ -31,5 +31,5 @@ export function useLive(): LiveState {
 }
 
 export function useIsPaused(): boolean {
-  return paused.use() !== null;
+  return useSharedValue(paused) !== null;
 }

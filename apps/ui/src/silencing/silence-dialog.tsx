@@ -47,7 +47,7 @@ export function SilenceDialog({ request, onClose }: { request: SilenceProposal; 
   const count = matching.length;
   const isSilenced = matching.every(({ silencedBy }) => silencedBy !== undefined);
 
-  const create = async (period: string, lasts: QuickSilence['lasts']): Promise<void> => {
+  const create = (period: string, lasts: QuickSilence['lasts']): void => {
     const author = createdBy.trim();
     if (author === '') return setFailure(NAME_MISSING);
     const silence = async (): Promise<void> => {
@@ -57,7 +57,7 @@ export function SilenceDialog({ request, onClose }: { request: SilenceProposal; 
       onClose();
       showCreated(id, `${name}${formatCount(count, 'alert')} silenced ${period}.`);
     };
-    await send(silence, (reason) => `Not silenced: ${reason}`);
+    send(silence, (reason) => `Not silenced: ${reason}`);
   };
   const toggle = (matcher: PlainMatcher): void =>
     setSelected(selected.includes(matcher) ? selected.filter((other) => other !== matcher) : [...selected, matcher]);
@@ -96,7 +96,7 @@ export function SilenceDialog({ request, onClose }: { request: SilenceProposal; 
             key={name}
             data-autofocus={at === 0 || undefined}
             disabled={isSending || selected.length === 0 || (lasts === 'until resolved' && count === 0)}
-            onClick={() => void create(period, lasts)}
+            onClick={() => create(period, lasts)}
           >
             {name}
           </Button>

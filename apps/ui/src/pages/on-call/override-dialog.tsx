@@ -55,7 +55,7 @@ export function OverrideDialog(props: Props) {
       if (me === '') rememberUserName(draft.person);
       onClose();
     };
-    void send(change, (reason) => `The override was not confirmed: ${reason}`);
+    send(change, (reason) => `The override was not confirmed: ${reason}`);
   };
 
   return (

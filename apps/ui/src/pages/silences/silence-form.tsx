@@ -90,7 +90,7 @@ export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
   const timeError = series === null ? errors.end : series.ok ? null : series.error;
   // The button stays in sight while a field with an error may not, so the first problem is repeated beside it.
   const problem = checked.ok ? (timeError ?? errors.createdBy) : 'A matcher is incomplete or invalid.';
-  const submit = async (event: FormEvent): Promise<void> => {
+  const submit = (event: FormEvent): void => {
     event.preventDefault();
     setSubmitted(true);
     if (problem !== null) return;
@@ -102,7 +102,7 @@ export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
       // Replace the history entry so that Back doesn't reopen the form, unless the user has already left it.
       if (location.hash === address) navigate(['silences', id], [], { replace: true });
     };
-    await send(save, (reason, isToast) => (isToast ? `Silence not saved: ${reason}` : reason));
+    send(save, (reason, isToast) => (isToast ? `Silence not saved: ${reason}` : reason));
   };
 
   const panel = (
@@ -136,7 +136,7 @@ export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
       )}
       <Card>
         {/* The browser's own validation rejects incomplete times. */}
-        <form onSubmit={(event) => void submit(event)}>
+        <form onSubmit={submit}>
           <FormSection title="What" hint="An alert must match all matchers.">
             <MatcherFields
               rows={draft.rows}
