@@ -1,5 +1,5 @@
 import { Button } from '@mantine/core';
-import { Fragment, type ReactNode, useEffect, useState } from 'react';
+import { Fragment, type ReactNode, useEffect, useEffectEvent, useState } from 'react';
 import { SharedValue, useSharedValue } from '../browser/shared-value';
 import { useAddress } from '../browser/use-address';
 import classes from './toast.module.css';
@@ -80,12 +80,12 @@ export function UndoToast({ text, undo, stillDone, onClose, children }: Props) {
   const [isSending, setSending] = useState(false);
   const [page = 'alerts'] = useAddress().path;
   const [firstPage] = useState(page);
+  const close = useEffectEvent(onClose);
   useEffect(() => {
     if (isSending) return;
-    const timer = setTimeout(onClose, page === firstPage ? SHOWN_MS : 0);
+    const timer = setTimeout(() => close(), page === firstPage ? SHOWN_MS : 0);
     return () => clearTimeout(timer);
-    // `onClose` is not a dependency, because it is a new function on every render.
-  }, [text, isSending, page]);
+  }, [text, isSending, page, firstPage]);
   const handleUndo = async (): Promise<void> => {
     setSending(true);
     try {

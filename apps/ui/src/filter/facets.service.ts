@@ -1,5 +1,5 @@
 import type { Alert } from '@tocsin/api/live-events';
-import { useEffect, useState } from 'react';
+import { useEffect, useEffectEvent, useState } from 'react';
 import type { AlertsAndGroups } from '../live/snapshot';
 import { type Facet, selectFacets, indexLabels, listSelectedValues, withoutValues } from './facets';
 import { createAlertFilter, type FilterTerm } from './term';
@@ -19,10 +19,14 @@ interface Listed extends AlertsAndGroups {
 export function useFacets(listed: Listed): readonly Facet[] {
   const [counted, setCounted] = useState({ listed: null as Listed | null, facets: [] as readonly Facet[] });
   const isStale = counted.listed !== listed;
+  const count = useEffectEvent(async (signal: AbortSignal) => {
+    const facets = await countFacets(listed, signal);
+    if (!signal.aborted) setCounted({ listed, facets });
+  });
   useEffect(() => {
     if (!isStale) return undefined;
     const abort = new AbortController();
-    void countFacets(listed, abort.signal).then((facets) => abort.signal.aborted || setCounted({ listed, facets }));
+    void count(abort.signal);
     return () => abort.abort();
     // `alerts` is not a dependency: in an alert storm, each change would restart the count before it could finish.
   }, [listed.terms, isStale, counted]);

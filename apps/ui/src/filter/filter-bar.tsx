@@ -150,5 +150,6 @@ const EMPTY: LabelIndex = new Map();
 export function useLabelIndex({ alerts, groups }: AlertsAndGroups, isNeeded = true): LabelIndex {
   const nowMs = useNow(30_000);
   const hasAlerts = alerts.length > 0;
+  // oxlint-disable-next-line react/exhaustive-deps -- The time triggers a recount, and changed alerts must not.
   return useMemo(() => (isNeeded && hasAlerts ? indexLabels(alerts, groups) : EMPTY), [isNeeded, hasAlerts, nowMs]);
 }

@@ -2,7 +2,7 @@ import { ActionIcon, Button, Menu } from '@mantine/core';
 import type { Alert } from '@tocsin/api/live-events';
 import type { EndedAlert } from '@tocsin/api/timeline';
 import { readAlertName } from '@tocsin/labels/label-set';
-import { lazy, type ReactNode, Suspense, useEffect, useRef, useState } from 'react';
+import { lazy, type ReactNode, Suspense, useEffect, useEffectEvent, useRef, useState } from 'react';
 import { formatAlertAddress, formatAddress } from '../../browser/address';
 import { changeParams, useParam } from '../../browser/use-address';
 import { useIsSmall } from '../../browser/use-width';
@@ -70,11 +70,13 @@ export function AlertPanel(props: Props) {
   if (isLoaded && !isComplete) setComplete(true);
   // The link **Silence** in a notification opens the dialog on top of the panel.
   const asksToSilence = useParam('silence') !== '';
+  const isKnown = shown !== undefined;
+  const openSilenceDialog = useEffectEvent(() => shown && onSilence(proposeSilenceForAlert(shown.labels)));
   useEffect(() => {
-    if (!asksToSilence || shown === undefined) return;
+    if (!asksToSilence || !isKnown) return;
     changeParams({ silence: '' });
-    onSilence(proposeSilenceForAlert(shown.labels));
-  }, [asksToSilence, shown === undefined]);
+    openSilenceDialog();
+  }, [asksToSilence, isKnown]);
   const source = toSafeUrl(shown?.generatorURL ?? '');
   const text = shown && new RowTexts([shown]).describeAlert(shown);
 

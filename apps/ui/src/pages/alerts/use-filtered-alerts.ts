@@ -40,6 +40,7 @@ type Arranged = Pick<FilteredAlerts, 'sections' | 'texts' | 'active' | 'inactive
 export function useFilteredAlerts(view: AlertsView): FilteredAlerts {
   // Memoize on the relevant parts of the URL only, or opening an alert would filter and sort everything again.
   const key = JSON.stringify([view.grouping, view.terms.map(formatTerm)]);
+  // oxlint-disable-next-line react/exhaustive-deps -- `key` stands for the parts of `view` that are used.
   const wanted = useMemo(() => ({ ...view, key }), [key, view.sorting]);
   // Defer the values, so that a long list doesn't delay typing.
   const { terms, grouping, sorting, key: filter } = useDeferredValue(wanted);
@@ -50,6 +51,7 @@ export function useFilteredAlerts(view: AlertsView): FilteredAlerts {
     [all, groups, terms, nowMs],
   );
   // Cache by array identity, so that clearing the filter reuses the result for all alerts if they haven't changed.
+  // oxlint-disable-next-line react/exhaustive-deps -- The dependencies say when to empty the cache.
   const known = useMemo(() => new WeakMap<object, Arranged>(), [groups, JSON.stringify(grouping), sorting]);
   const arranged = getOrAdd(known, alerts, () => {
     const sections = groupIntoSections(alerts, groups, grouping, sorting);

@@ -6,7 +6,7 @@ import { EditorView, keymap, placeholder } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
 import { Button } from '@mantine/core';
 import { PromQLExtension } from '@prometheus-io/codemirror-promql';
-import { useEffect, useEffectEvent, useRef } from 'react';
+import { useEffect, useEffectEvent, useRef, useState } from 'react';
 import { apiUrl } from '../../api/request.client';
 import classes from './query.module.css';
 
@@ -20,14 +20,15 @@ interface Props {
 export function ExpressionEditor({ expr, onRun }: Props) {
   const place = useRef<HTMLDivElement>(null);
   const editor = useRef<EditorView>(null);
+  const [firstExpr] = useState(expr);
   const handleRun = useEffectEvent(onRun);
   const run = (): void => onRun(editor.current?.state.doc.toString().trim() ?? '');
   useEffect(() => {
-    const view = openEditor(place.current!, expr, handleRun);
+    const view = openEditor(place.current!, firstExpr, handleRun);
     editor.current = view;
     view.focus();
     return () => view.destroy();
-  }, []);
+  }, [firstExpr]);
   useEffect(() => {
     const { state } = editor.current!;
     if (state.doc.toString().trim() === expr) return;
