@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { externalPackages } from '../libs/common/src/testing/external-packages.ts';
 import { fail, root } from './lib/process.mjs';
 import { build as buildTocsin } from './lib/setup.mjs';
 
@@ -32,7 +33,7 @@ await build({
   format: 'esm',
   platform: 'node',
   target: 'node24',
-  packages: 'external',
+  plugins: [externalPackages],
   loader: { '.lua': 'text' },
   sourcemap: 'inline',
   logLevel: 'warning',

@@ -1,3 +1,4 @@
+import { externalPackages } from '@tocsin/common/testing/external-packages';
 import { build } from 'esbuild';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
@@ -15,7 +16,7 @@ describe('the notifier bundle', () => {
       bundle: true,
       format: 'esm',
       platform: 'node',
-      packages: 'external',
+      plugins: [externalPackages],
       loader: { '.lua': 'text' },
       logLevel: 'silent',
     });

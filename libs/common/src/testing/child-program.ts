@@ -6,11 +6,9 @@ import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { afterAll, afterEach, beforeAll } from 'vitest';
 import { getWorkerUrl } from '../worker/worker-file';
+import { externalPackages } from './external-packages';
 
 const root = fileURLToPath(new URL('../../../../', import.meta.url));
-
-/** The libraries that test programs can import. */
-const LIBRARIES = ['common', 'go', 'promql', 'promql-engine', 'series-store', 'state'];
 
 /** A child process that a test started, with the lines that it has printed. */
 export class ChildProgram {
@@ -72,9 +70,8 @@ export function useProgram(source: string): (args: readonly string[], shell?: st
       bundle: true,
       platform: 'node',
       format: 'esm',
-      packages: 'external',
+      plugins: [externalPackages],
       loader: { '.lua': 'text' },
-      alias: Object.fromEntries(LIBRARIES.map((name) => [`@tocsin/${name}`, join(root, 'libs', name, 'src')])),
     });
     if (source.includes('DiskStore')) copyFileSync(getWorkerUrl('disk-writer'), join(directory, 'disk-writer.cjs'));
   });

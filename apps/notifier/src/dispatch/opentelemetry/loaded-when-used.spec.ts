@@ -1,4 +1,5 @@
 import { fileURLToPath } from 'node:url';
+import { externalPackages } from '@tocsin/common/testing/external-packages';
 import { build } from 'esbuild';
 import { describe, expect, it } from 'vitest';
 
@@ -19,7 +20,7 @@ describe('OpenTelemetry SDK', () => {
       splitting: true,
       format: 'esm',
       platform: 'node',
-      packages: 'external',
+      plugins: [externalPackages],
       loader: { '.lua': 'text' },
       logLevel: 'silent',
     });
