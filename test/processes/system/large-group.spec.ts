@@ -21,13 +21,30 @@ function buildConfig(floodUrl: string, bystanderUrl: string): string {
     route: {
       receiver: 'bystander',
       group_wait: '0s',
-      routes: [{ matchers: ['alertname="Flood"'], receiver: 'flood', group_wait: '1s' }],
+      routes: [{ matchers: ['alertname="Flood"'], receiver: 'flood', group_interval: '2s' }],
     },
     receivers: [
       { name: 'flood', webhook_configs: webhooks },
       { name: 'bystander', webhook_configs: [{ url: bystanderUrl }] },
     ],
   });
+}
+
+async function whileFloodIsSilenced(url: string, work: () => Promise<void>): Promise<void> {
+  const response = await fetch(`${url}/api/v2/silences`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({
+      matchers: [{ name: 'alertname', value: 'Flood', isRegex: false }],
+      startsAt: new Date(),
+      endsAt: new Date(Date.now() + 3_600_000),
+      createdBy: 'test',
+      comment: 'Wait for the whole group.',
+    }),
+  });
+  const { silenceID } = (await response.json()) as { silenceID: string };
+  await work();
+  expect((await fetch(`${url}/api/v2/silence/${silenceID}`, { method: 'DELETE' })).status).toBe(200);
 }
 
 describe.each(['on disk', 'in Redis'])('a large group with many integrations and its state %s', (where) => {
@@ -47,7 +64,8 @@ describe.each(['on disk', 'in Redis'])('a large group with many integrations and
       annotations: { description: `${pod} ${DESCRIPTION}` },
     }));
     const limit = { limitMs: 60_000 };
-    await postAlerts(notifier.url, alerts);
+    // A large request is stored in several steps, and a notification in between would have only some of its alerts.
+    await whileFloodIsSilenced(notifier.url, () => postAlerts(notifier.url, alerts));
     await waitFor('a request to each webhook', () => flood.arrivals.length >= WEBHOOKS, limit);
     await postAlerts(notifier.url, [anAlert({ alertname: 'DatabaseDown' })]);
     await waitFor("the other team's notification", () => bystander.accepted.length > 0, limit);
