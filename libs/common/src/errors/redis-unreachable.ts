@@ -1,5 +1,9 @@
 import { describeError } from '../log/log';
 
+/** What to tell the user if Redis greets a connection with `DENIED`. */
+export const PROTECTED_MODE =
+  'Redis is in protected mode, so it rejects connections from other hosts; give it a password, or set "protected-mode no" on a private network';
+
 /** The messages that ioredis uses when there is no connection or no response. */
 const UNREACHABLE = [
   /^Command timed out/,
@@ -47,6 +51,7 @@ export function describeRedisProblem(error: unknown): string | null {
 /** Returns whether a command failed because there was no connection to Redis or no response. */
 export function isRedisUnreachable(error: unknown): boolean {
   if (!(error instanceof Error)) return false;
+  if (error.message === PROTECTED_MODE) return true;
   return error.name === 'MaxRetriesPerRequestError' || UNREACHABLE.some((text) => text.test(error.message));
 }
 

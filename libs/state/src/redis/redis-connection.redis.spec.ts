@@ -3,7 +3,7 @@ import { type AddressInfo, createConnection, createServer } from 'node:net';
 import { type Log, nullLog, describeError } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { Redis } from 'ioredis';
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { RedisDueQueue } from '../due-queue/redis-due-queue';
 import { RedisServer } from '../testing/redis-server';
 import { RedisConnection, type RedisConnectionOptions } from './redis-connection.client';
@@ -37,6 +37,30 @@ const watch = (): { log: Log; lines: string[] } => {
 };
 
 describe('RedisConnection', () => {
+  it.each(['redis', 'redis+cluster'])('names protected mode once, and not a password (%s://)', async (scheme) => {
+    // A real server accepts every connection from this machine.
+    const denial = '-DENIED Redis is running in protected mode because … no password is set for the default user.\r\n';
+    let attempts = 0;
+    const server = createServer((socket) => {
+      attempts++;
+      socket
+        .on('error', () => undefined)
+        .resume()
+        .end(denial);
+    }).listen(0, '127.0.0.1');
+    const warn = vi.spyOn(console, 'warn');
+    onTestFinished(() => {
+      server.close();
+      warn.mockRestore();
+    });
+    await once(server, 'listening');
+    const error = vi.fn();
+    connect(`${scheme}://127.0.0.1:${(server.address() as AddressInfo).port}`, { log: { ...nullLog, error } });
+    await vi.waitUntil(() => attempts > 3, 60_000);
+    expect(error.mock.calls.filter((call) => JSON.stringify(call).includes('is in protected mode'))).toHaveLength(1);
+    expect(warn).not.toHaveBeenCalled();
+  });
+
   it('reports the commands that Redis rejects for lack of memory, on any connection', async () => {
     const connection = connect((await startServer(['maxmemory 1'])).url);
     const listener = vi.fn();
@@ -231,7 +255,6 @@ describe('RedisConnection', () => {
     'WRONGPASS invalid username-password pair or user is disabled.',
     'NOAUTH Authentication required.',
     'ERR max number of clients reached',
-    'DENIED Redis is running in protected mode',
     'ERR anything',
   ])('tries ever more slowly while the server responds "%s"', async (answer) => {
     let connections = 0;
