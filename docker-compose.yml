@@ -1,9 +1,11 @@
-# An example cluster: two notifiers and two evaluators that share a Redis, a Prometheus that monitors them, and a receiver
-# that prints notifications.
-#   Start:              docker compose up --build
-#   See notifications:  docker compose logs -f webhook
+# An example cluster: two notifiers and two evaluators that share a Redis, a Prometheus that monitors them, and two receivers.
+#   Start:          docker compose up --build
+#   Web UI:         http://localhost:9093
+#   Emails:         http://localhost:8025
+#   Webhooks:       docker compose logs -f webhook
+#   After an edit:  for port in 9093 9094 8880 8881; do curl -X POST localhost:$port/-/reload; done
 # Stop one notifier and one evaluator: no notification is lost or sent twice.
-# Links in notifications lead to the published ports on localhost. To open them from another machine, replace that name.
+# There is no login, so the ports are open only to this machine. Read docs/security.md before you change that.
 # docs/sizing.md says how many alerts the memory limits hold.
 
 x-tocsin: &tocsin
@@ -32,7 +34,8 @@ x-notifier: &notifier
     - --evaluator.url=http://evaluator-1:8880
     - --evaluator.url=http://evaluator-2:8880
   volumes:
-    - ./examples/cluster/alertmanager.yml:/etc/tocsin/alertmanager.yml:ro
+    # Mount the directory. A mounted file would keep its old content after an editor replaces it.
+    - ./examples/cluster:/etc/tocsin:ro
   depends_on:
     redis: { condition: service_healthy }
 
@@ -49,7 +52,7 @@ x-evaluator: &evaluator
     - --notifier.public-url=http://localhost:9093
     - --datasource.public-url=http://localhost:9090
   volumes:
-    - ./examples/quickstart/rules.yml:/etc/tocsin/rules.yml:ro
+    - ./examples/quickstart:/etc/tocsin:ro
   depends_on:
     redis: { condition: service_healthy }
 
@@ -58,28 +61,28 @@ services:
     <<: *notifier
     build: .
     pull_policy: build
-    ports: ['9093:9093']
+    ports: ['127.0.0.1:9093:9093']
     environment:
       <<: *notifier-environment
       TOCSIN_WEB_EXTERNAL_URL: http://localhost:9093
 
   notifier-2:
     <<: *notifier
-    ports: ['9094:9093']
+    ports: ['127.0.0.1:9094:9093']
     environment:
       <<: *notifier-environment
       TOCSIN_WEB_EXTERNAL_URL: http://localhost:9094
 
   evaluator-1:
     <<: *evaluator
-    ports: ['8880:8880']
+    ports: ['127.0.0.1:8880:8880']
     environment:
       <<: *evaluator-environment
       TOCSIN_WEB_EXTERNAL_URL: http://localhost:8880
 
   evaluator-2:
     <<: *evaluator
-    ports: ['8881:8880']
+    ports: ['127.0.0.1:8881:8880']
     environment:
       <<: *evaluator-environment
       TOCSIN_WEB_EXTERNAL_URL: http://localhost:8881
@@ -104,8 +107,8 @@ services:
     mem_limit: 1g
     command: [--config.file=/etc/prometheus/prometheus.yml, --web.enable-remote-write-receiver]
     volumes:
-      - ./examples/cluster/prometheus.yml:/etc/prometheus/prometheus.yml:ro
-    ports: ['9090:9090']
+      - ./examples/cluster:/etc/prometheus:ro
+    ports: ['127.0.0.1:9090:9090']
     healthcheck:
       test: [CMD, wget, -q, -O, /dev/null, 'http://127.0.0.1:9090/-/healthy']
       interval: 15s
@@ -117,6 +120,18 @@ services:
     command: [webhook-printer, '--web.listen-address=:5001']
     environment:
       HEALTH_URL: http://127.0.0.1:5001/-/healthy
+
+  # A mail server that keeps every email, and shows it in the browser.
+  mailpit:
+    image: axllent/mailpit:v1.30.1
+    restart: unless-stopped
+    mem_limit: 1g
+    ports: ['127.0.0.1:8025:8025']
+    healthcheck:
+      test: [CMD, /mailpit, readyz]
+      interval: 15s
+      timeout: 3s
+      retries: 4
 
 volumes:
   redis:

@@ -1,10 +1,10 @@
 import { execFile, execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
@@ -40,10 +40,10 @@ const entries = Object.entries(services);
 const tocsinServices = entries.filter(([, { image }]) => image === 'tocsin');
 
 describe('docker-compose.yml', () => {
-  it('runs two of each application beside a Redis, a Prometheus and a receiver', () => {
+  it('runs two of each application beside a Redis, a Prometheus, and two receivers', () => {
     const commands = tocsinServices.map(([, { command }]) => command[0]).sort();
     expect(commands).toEqual(['evaluator', 'evaluator', 'notifier', 'notifier', 'webhook-printer']);
-    expect(Object.keys(services)).toEqual(expect.arrayContaining(['redis', 'prometheus']));
+    expect(Object.keys(services)).toEqual(expect.arrayContaining(['redis', 'prometheus', 'mailpit']));
   });
 
   it.each(tocsinServices)('gives %s a valid command line', (_, { command, environment = {} }) => {
@@ -65,16 +65,18 @@ describe('docker-compose.yml', () => {
     expect(parseInt(stop_grace_period) * 1_000).toBeGreaterThan(STOP_LIMIT_MS);
   });
 
-  it.each(entries)('mounts only existing files into %s', (_, service) => {
+  it.each(entries)('mounts only directories into %s, so that a reload sees a replaced file', (_, service) => {
     for (const volume of service.volumes ?? []) {
       const [source = ''] = volume.split(':');
-      expect(source.startsWith('./') ? existsSync(root + source) : source in volumes, source).toBe(true);
+      expect(source.startsWith('./') ? statSync(root + source).isDirectory() : source in volumes, source).toBe(true);
     }
   });
 
-  it.each(entries)('mounts all files that %s reads', (_, { command, volumes: mounts = [] }) => {
-    const mounted = mounts.map((mount) => mount.split(':')[1]);
-    for (const [, path] of command.join(' ').matchAll(/\.file=(\S+)/g)) expect(mounted).toContain(path);
+  it.each(entries)('mounts all files that %s reads', (_, { command = [], volumes: mounts = [] }) => {
+    for (const [, path = ''] of command.join(' ').matchAll(/\.file=(\S+)/g)) {
+      const [source] = mounts.map((mount) => mount.split(':')).find(([, target]) => target === dirname(path)) ?? [];
+      expect(readdirSync(`${root}${source}`)).toContain(basename(path));
+    }
   });
 
   it('waits only for existing services', () => {
@@ -99,16 +101,17 @@ describe('docker-compose.yml', () => {
         argv,
         service.environment ?? {},
       );
-      const [port] = service.ports![0]!.split(':');
+      const [, port] = service.ports![0]!.split(':');
       expect(parsed.ok && parsed.flags.text('web.external-url')).toBe(`http://localhost:${port}`);
     },
   );
 
   it.each(entries)('limits the memory of %s', (_, { mem_limit }) => expect(mem_limit).toMatch(/^\d+g$/));
 
-  it('uses each port of the host once', () => {
-    const ports = entries.flatMap(([, service]) => service.ports ?? []).map((port) => port.split(':')[0]);
-    expect(new Set(ports).size).toBe(ports.length);
+  it('publishes each port once, and only on 127.0.0.1', () => {
+    const ports = entries.flatMap(([, service]) => service.ports ?? []).map((port) => port.split(':'));
+    expect(new Set(ports.map(([address]) => address))).toEqual(new Set(['127.0.0.1']));
+    expect(new Set(ports.map(([, port]) => port)).size).toBe(ports.length);
   });
 
   it('lets Redis store its data and evict no keys', () => {
@@ -137,6 +140,7 @@ describe('docker-compose.yml', () => {
       prometheus: '9090',
       redis: '6379',
       webhook: '5001',
+      mailpit: '1025',
     };
     const targets = [...texts.join('\n').matchAll(/\b([a-z]+(?:-\d)?):(\d{4})\b/g)];
     expect(targets.length).toBeGreaterThan(6);
