@@ -164,7 +164,7 @@ describe('tocsin backtest', () => {
     expect(await backtest({})).toEqual({
       code: 0,
       err: '',
-      out: `From Mon 5 Jan 21:40 to Mon 5 Jan 22:30: 4 alerts.
+      out: `From Mon 2026-01-05 21:40 UTC to Mon 2026-01-05 22:30 UTC: 4 alerts.
 The base reproduces 5 of 5 recorded pages.
 
 The change makes no difference to the numbers of alerts, pages, and notifications.
@@ -177,7 +177,8 @@ The change makes no difference to the numbers of alerts, pages, and notification
 
   it('shows the rows that differ, and exits with 3 for a lost alert', async () => {
     const { code, out } = await backtest(NOISY_AND_LOST);
-    expect(out).toBe(`From Mon 5 Jan 21:40 to Mon 5 Jan 22:30: 4 alerts. 1 changed rule was evaluated again.
+    expect(out)
+      .toBe(`From Mon 2026-01-05 21:40 UTC to Mon 2026-01-05 22:30 UTC: 4 alerts. 1 changed rule was evaluated again.
 The base reproduces 5 of 5 recorded pages.
 
 RECEIVER  PAGES  AT NIGHT  NOTIFICATIONS
@@ -188,8 +189,8 @@ HighCpu   2 → 0  2 → 0  1 of the 2 that no longer fire had been acknowledged
 DiskFull  1      1 → 0
 
 LOST: these alerts were acknowledged, would still fire, and would notify no one
-  Mon 5 Jan 22:02  DiskFull instance="db1" team="db"  acknowledged by bob: "disk was full"
-                   now routed to "blackhole", which has no integrations
+  Mon 2026-01-05 22:02 UTC  DiskFull instance="db1" team="db"  acknowledged by bob: "disk was full"
+                            now routed to "blackhole", which has no integrations
 `);
     expect(code).toBe(3);
   });
@@ -412,15 +413,15 @@ LOST: these alerts were acknowledged, would still fire, and would notify no one
 
   it('shortens the period to the timeline, and names the downtime', async () => {
     const { out } = await backtest({}, { from: iso(-600), to: iso(60) });
-    expect(out).toContain('From Mon 5 Jan 21:40 to');
-    expect(out).toContain('The timeline begins only on Mon 5 Jan 21:40.');
+    expect(out).toContain('From Mon 2026-01-05 21:40 UTC to');
+    expect(out).toContain('The timeline begins only on Mon 2026-01-05 21:40 UTC.');
     expect(out).not.toContain('retention');
-    expect(out).toMatch(/No notifier was running from Mon 5 Jan 22:3[01] to Mon 5 Jan 22:38/);
+    expect(out).toMatch(/No notifier was running from Mon 2026-01-05 22:3[01] UTC to Mon 2026-01-05 22:38 UTC/);
   });
 
   it('shortens the period to the metrics', async () => {
     const { out } = await backtest({}, { from: iso(-600), 'notifier.url': '' });
-    expect(out).toContain('The metrics begin only on Mon 5 Jan 18:40.');
+    expect(out).toContain('The metrics begin only on Mon 2026-01-05 18:40 UTC.');
     expect(out).not.toContain('retention');
   });
 

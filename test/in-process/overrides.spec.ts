@@ -146,13 +146,13 @@ describe('tocsin override', () => {
     const run = await start(`${SCHEDULES}escalation_policies: ${policy}`);
     expect(await run('override', 'add', 'db', '--person=carol', '--by=bob', '--note=flu')).toEqual({
       code: 0,
-      out: 'db  Mon 5 Jan 13:00 to Mon 12 Jan 09:00   carol instead of alice\n',
+      out: 'db  Mon 2026-01-05 13:00 CET to Mon 2026-01-12 09:00 CET   carol instead of alice\n',
       err: 'warning: carol is then in steps 1 and 2 of db\n',
     });
     expect((await run('oncall', 'db')).out).toContain('carol (override)');
     const { out } = await run('override', 'query');
     const [, id = '', row] = /\n(\S+) +(.*)/.exec(out) ?? [];
-    expect(row).toBe('db        carol    Mon 5 Jan 13:00  Mon 12 Jan 09:00 CET  bob  flu');
+    expect(row).toBe('db        carol    Mon 2026-01-05 13:00 CET  Mon 2026-01-12 09:00 CET  bob  flu');
     expect((await run('override', 'expire', id)).out).toContain('alice instead of carol');
     expect((await run('override')).out).toBe('No overrides.\n');
   });
@@ -160,7 +160,7 @@ describe('tocsin override', () => {
   it("reads times in the schedule's time zone, and replaces a person in all schedules", async () => {
     const run = await start(WEEKLY);
     const weekend = await run('override', 'add', 'db', '--person=carol', '--from=2026-01-09 18:00', '--until=50h');
-    expect(weekend.out).toBe('db  Fri 9 Jan 18:00 to Sun 11 Jan 20:00   carol instead of alice\n');
+    expect(weekend.out).toBe('db  Fri 2026-01-09 18:00 CET to Sun 2026-01-11 20:00 CET   carol instead of alice\n');
     const unquoted = await run('override', 'add', 'db', '--person=carol', '--from=2026-01-09', '18:00');
     expect(unquoted).toMatchObject({ code: 1, err: expect.stringContaining('unexpected 18:00') });
     const period = ['--from=2026-01-10T00:00:00Z', '--until=2026-01-14T00:00:00Z'];

@@ -62,7 +62,7 @@ describe('tocsin report', () => {
 
   it('shows the pages of each person and alert, and what a longer "for" would have done', async () => {
     expect((await report()).out).toBe(`4m: 6 escalations, 6 pages, 6 at night
-The timeline begins only on Mon 5 Jan 23:00.
+The timeline begins only on Mon 2026-01-05 23:00 UTC.
 
 PERSON  PAGES  AT NIGHT  NIGHTS INTERRUPTED
 alice   6      6         1

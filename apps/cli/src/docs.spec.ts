@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { deadLinks, leadsNowhere, linksOf, targetOf } from '../../../docs/.vitepress/links';
 import { SECTIONS } from '../../../docs/.vitepress/sections';
-import { listFlags } from './command-line/command';
+import { expandAliases, listFlags } from './command-line/command';
 import { listEnvironmentVariables } from './command-line/flag';
 import { COMMANDS } from './run';
 
@@ -78,13 +78,12 @@ describe('the pages for users', () => {
   });
 
   it('use only existing commands, with the flags that these have', () => {
-    // `tocsin rules` stands for all commands that begin so.
-    const lines = named(/`tocsin ([a-z][^`]*)`/g).filter((line) => line !== 'rules');
+    const lines = named(/`tocsin ([a-z][^`]*)`/g);
     expect(lines.length).toBeGreaterThan(50);
     const wrong = lines.filter((line) => {
       const words = `${line.replace(/\s+/g, ' ')} `;
       const given = Array.from(words.matchAll(/ --(?:no-)?([\w.-]+)/g), ([, name]) => name);
-      return !COMMANDS.some(
+      return !expandAliases(COMMANDS).some(
         (command) =>
           words.startsWith(`${command.name} `) &&
           given.every((name) => listFlags(command).some((flag) => flag.name === name)),

@@ -19,6 +19,7 @@ function exitIfFailed(error?: NodeJS.ErrnoException | null): void {
 void runTocsin(process.argv.slice(2), process.env, {
   out: (text) => process.stdout.write(text, exitIfFailed),
   err: (text) => process.stderr.write(text),
+  width: process.stdout.columns || undefined,
 }).then((code) => {
   // Exit after all output is written, even if connections are still open.
   process.stdout.write('', () => process.exit(code));

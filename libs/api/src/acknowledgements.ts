@@ -90,3 +90,17 @@ export interface FiringGroup {
   /** Absent if none of these alerts is acknowledged. */
   readonly acknowledgements?: readonly GroupAcknowledgement[];
 }
+
+/**
+ * The response to `GET /api/tocsin/v1/groups/alert-states`: the states of firing alerts that Alertmanager's list of
+ * alerts doesn't show.
+ */
+export interface AlertStates {
+  /** The alerts that are acknowledged in all of their groups that aren't muted, under their latest acknowledgement. */
+  readonly acknowledged: readonly {
+    readonly acknowledgement: Acknowledgement;
+    readonly fingerprints: readonly string[];
+  }[];
+  /** The fingerprints of the other alerts whose groups are all muted by time intervals. */
+  readonly muted: readonly string[];
+}

@@ -1,7 +1,8 @@
 import type { AuditEntries } from '@tocsin/api/access';
 import { callNotifier } from '../client/call-api';
 import type { RunCommand } from '../command-line/command';
-import { formatOutput, formatTable, formatUtcTime } from '../command-line/text-output';
+import { formatEventTime } from '../command-line/local-time';
+import { formatOutput, formatTitledTable } from '../command-line/text-output';
 import { readPeriodQuery } from '../command-line/time-flags';
 
 const FILTERS = ['login', 'limit'];
@@ -17,7 +18,7 @@ export const audit: RunCommand = async (flags, _args, console) => {
 };
 
 function formatEntries({ entries }: AuditEntries): string {
-  if (entries.length === 0) return 'no changes\n';
-  const rows = entries.map((one) => [formatUtcTime(one.at), one.login || '-', one.via, one.action, one.summary]);
-  return formatTable([['Time', 'Login', 'Via', 'Action', 'Summary'], ...rows]);
+  if (entries.length === 0) return 'No changes.\n';
+  const rows = entries.map((one) => [formatEventTime(one.at), one.login || '-', one.via, one.action, one.summary]);
+  return formatTitledTable([['TIME', 'LOGIN', 'VIA', 'ACTION', 'SUMMARY'], ...rows]);
 }

@@ -30,6 +30,7 @@ export const ADMIN_COMMANDS: readonly Command[] = [
   },
   {
     name: 'audit',
+    aliases: ['audit list'],
     summary: 'Shows who changed what, newest first.',
     details: 'With --access.file, it needs the role admin.',
     sections: singleSection(
@@ -66,5 +67,11 @@ export const ADMIN_COMMANDS: readonly Command[] = [
       ...REDIS_FLAGS,
     ),
     load: async () => (await import('./restore')).restore,
+  },
+  {
+    name: 'version',
+    summary: 'Shows the version of this program.',
+    sections: [],
+    load: async () => (await import('../command-line/version')).printVersion,
   },
 ];

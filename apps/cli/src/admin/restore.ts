@@ -16,8 +16,8 @@ import { hasState } from '@tocsin/state/disk/state-file.store';
 import { type Backend, type BackendOptions, openBackend } from '@tocsin/state/instance/backend.client';
 import { toDisplayRedisUrl } from '@tocsin/state/redis/redis-url';
 import { type RunCommand, UsageError } from '../command-line/command';
+import { formatEventTime } from '../command-line/local-time';
 import { failToRead } from '../command-line/read-input';
-import { formatUtcTime } from '../command-line/text-output';
 import { readBackendOptions } from '../servers/platform';
 import { describeSnapshot } from './describe-snapshot';
 
@@ -50,7 +50,7 @@ export const restore: RunCommand = async (flags, [path = ''], console) => {
     const snapshot = { ...summary, file, isPlannedMove };
     const previous = await (options.redisUrl === null ? restoreToDisk : restoreToRedis)(snapshot, options);
     const place = options.redisUrl === null ? resolve(options.storagePath) : toDisplayRedisUrl(options.redisUrl);
-    const time = formatUtcTime(formatRfc3339Millis(snapshot.createdAtMs));
+    const time = formatEventTime(formatRfc3339Millis(snapshot.createdAtMs));
     console.out(`Restored the backup of ${time} to ${place}.\n${describeSnapshot(snapshot)}`);
     if (previous !== null) console.out(`The previous state is in ${previous}.\n`);
     if (unreadableRecords > 0) {

@@ -2,8 +2,8 @@ import { type CheckStatus, type Health, type HealthText, isFailing, type Sender 
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { callNotifier } from '../client/call-api';
 import { INCONCLUSIVE_EXIT_CODE, type RunCommand } from '../command-line/command';
-import { formatLocalTime } from '../command-line/local-time';
-import { formatOutput, formatTable } from '../command-line/text-output';
+import { formatAge, formatLocalTime } from '../command-line/local-time';
+import { formatOutput, formatTitledTable } from '../command-line/text-output';
 
 const VERDICTS: Readonly<Record<CheckStatus, string>> = {
   ok: 'Monitoring is working.',
@@ -41,14 +41,14 @@ function formatHealth(health: Health, nowMs: number): string {
     return [name, RESULTS[result], summary, formatText(detail, nowMs)];
   });
   const senders = health.senders.map((sender) => {
-    return [sender.name, sender.state, formatAge(sender.lastAlertAt, nowMs), describeHeartbeat(sender)];
+    return [sender.name, sender.state, `${formatAge(sender.lastAlertAt, nowMs)} ago`, describeHeartbeat(sender)];
   });
   const errors = new Set(health.members.flatMap(({ report }) => report?.reload.failure?.error ?? []));
   const sections = [
     `${VERDICTS[health.status]}\n${problems.join('')}${changes.join('')}`,
-    formatTable([['CHECK', 'STATUS', 'RESULT', 'DETAIL'], ...checks]),
+    formatTitledTable([['CHECK', 'STATUS', 'RESULT', 'DETAIL'], ...checks]),
   ];
-  if (senders.length > 0) sections.push(formatTable([['SENDER', 'STATE', 'LAST ALERT', 'SENDS'], ...senders]));
+  if (senders.length > 0) sections.push(formatTitledTable([['SENDER', 'STATE', 'LAST ALERT', 'SENDS'], ...senders]));
   for (const error of errors) sections.push(`Error of the last reload: ${error}\n`);
   return sections.join('\n');
 }
@@ -61,14 +61,7 @@ function describeHeartbeat({ heartbeat }: Sender): string {
 function formatText(text: HealthText, nowMs: number): string {
   const parts = text.map((part) => {
     if (typeof part === 'string') return part;
-    return 'time' in part ? formatLocalTime(Date.parse(part.time), nowMs) : formatAge(part.ago, nowMs);
+    return 'time' in part ? formatLocalTime(Date.parse(part.time), nowMs) : `${formatAge(part.ago, nowMs)} ago`;
   });
   return parts.join('');
-}
-
-/** Returns the time since `time` in its largest unit, such as `4s ago` or `12h ago`. */
-function formatAge(time: string, nowMs: number): string {
-  const ageMs = Math.max(0, nowMs - Date.parse(time));
-  const unitMs = [86_400_000, 3_600_000, 60_000].find((ms) => ageMs >= ms) ?? 1_000;
-  return `${formatPrometheusDuration(Math.floor(ageMs / unitMs) * unitMs)} ago`;
 }

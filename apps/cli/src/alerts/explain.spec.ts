@@ -162,7 +162,7 @@ describe('tocsin explain', () => {
     expect((await explain(view, '--verbose')).split('\n')).toEqual([
       ...ANSWER,
       '',
-      'As of Mon 2026-01-05 13:00:00 (UTC+01:00), fingerprint c32b3e097b96a615',
+      'As of Mon 2026-01-05 13:00:00 UTC+01, fingerprint c32b3e097b96a615',
       '',
       'Route',
       '  + everybody: default route',

@@ -7,7 +7,7 @@ import { type Labels, formatLabelSet, pickLabels } from '@tocsin/labels/label-se
 import { callNotifier } from '../client/call-api';
 import { parseLabelArguments } from '../command-line/arguments';
 import type { RunCommand } from '../command-line/command';
-import { formatLocalDateTime, formatLocalOffset, formatLocalTime } from '../command-line/local-time';
+import { formatEventTime, formatLocalTime } from '../command-line/local-time';
 import { formatOutput, stripControlCharacters, toLines } from '../command-line/text-output';
 import { readTimeParameter } from '../command-line/time-flags';
 
@@ -78,10 +78,9 @@ function describeDelivery(answer: api.IntegrationSummary): string {
 }
 
 function formatVerboseExplanation(explanation: api.Explanation): string {
-  const atMs = Date.parse(explanation.at);
   const formatTime = createTimeFormatter(explanation);
   const lines = [
-    `As of ${formatLocalDateTime(atMs)} (${formatLocalOffset(atMs)}), fingerprint ${explanation.fingerprint}`,
+    `As of ${formatEventTime(explanation.at)}, fingerprint ${explanation.fingerprint}`,
     '',
     'Route',
     ...routeLines(explanation.route, 1),

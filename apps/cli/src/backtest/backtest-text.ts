@@ -23,7 +23,7 @@ const LOST = 'these alerts were acknowledged, would still fire, and would notify
 
 /** Formats a backtest for a terminal. */
 export function formatBacktest(view: BacktestView, format: TimeFormat): string {
-  const tables = listTables(view, plain).map(formatTitledTable);
+  const tables = listTables(view, plain).map((table) => formatTitledTable(table));
   const untested = view.notTested.map(({ alertname, reason }) => [`  ${alertname}`, reason]);
   const unexamined = view.inconclusive.map(({ alertname, reason }) => [`  ${alertname}`, reason]);
   const lost = view.lost.flatMap((alert) => [

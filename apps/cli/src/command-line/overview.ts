@@ -27,6 +27,7 @@ export const TASKS: readonly Task[] = [
       reload: 'Reload the configuration, and print its errors',
       backup: 'Save the state to a file',
       restore: 'Restore the state from a backup',
+      version: 'Show the version',
     },
   },
   {
@@ -58,7 +59,7 @@ export const TASKS: readonly Task[] = [
       backtest: 'Show how a change would have affected past pages',
       simulate: 'Show the notifications that a scenario would cause',
       rules: 'List, try, or replay rules',
-      receivers: 'Send a test notification',
+      receivers: 'List receivers, or send a test notification',
       template: 'Render a notification template',
       'webhook-printer': 'Print the webhooks that it receives',
     },

@@ -3,7 +3,7 @@ import type { TimelineGap } from '@tocsin/api/report';
 import { RETENTION_ADVICE } from '@tocsin/api/timeline';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import type { Zone } from '@tocsin/go/time/zone';
-import { formatInLayout } from './local-time';
+import { formatTableTime } from './local-time';
 
 /** How times are shown. */
 export interface TimeFormat {
@@ -12,9 +12,9 @@ export interface TimeFormat {
   readonly endsNow: boolean;
 }
 
-/** Formats an RFC 3339 time such as `Tue 5 Jan 03:02`. */
+/** Formats an RFC 3339 time in the time zone of the report. */
 export function formatTime(time: string, { zone }: TimeFormat): string {
-  return formatInLayout(Date.parse(time), 'Mon 2 Jan 15:04', zone);
+  return formatTableTime(time, zone);
 }
 
 /** Formats the length of a period between two RFC 3339 times, such as `7 days` or `1d2h30m`. */

@@ -1,4 +1,5 @@
 import { type BuildInfo } from '@tocsin/common/metrics/build-info';
+import type { RunCommand } from './command';
 
 /** Defined by the build. Branch and revision are empty if they are unknown. */
 declare const TOCSIN_BUILD: Pick<BuildInfo, 'version' | 'branch' | 'revision'>;
@@ -30,3 +31,9 @@ export function formatVersion(build: BuildInfo): string {
     '',
   ].join('\n');
 }
+
+/** Runs `tocsin version`. */
+export const printVersion: RunCommand = async (_flags, _args, console) => {
+  console.out(formatVersion(BUILD));
+  return 0;
+};

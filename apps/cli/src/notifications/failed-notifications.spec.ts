@@ -2,6 +2,9 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { formatFailedNotifications } from './failed-notifications';
 import { stripControlCharacters } from '../command-line/text-output';
 import { FakeServer } from '../testing/fake-server';
+import { useTimeZone } from '../testing/time-zone';
+
+useTimeZone('UTC');
 
 const failedNotification = (id: string, failedAt: string) => ({
   id,
@@ -103,8 +106,8 @@ describe('formatFailedNotifications', () => {
       formatFailedNotifications(stripControlCharacters([failedNotification('0123-4567', '2026-01-01T00:00:00.123Z')])),
     ).toBe(
       [
-        'ID         INTEGRATION     GROUP                                   FAILED AT             ATTEMPTS  ERROR',
-        '0123-4567  team/webhook/0  {alertname="DiskFull", job="db \\"1\\""}  2026-01-01T00:00:00Z  4         unexpected status code 503: busy',
+        'ID         INTEGRATION     GROUP                                   FAILED AT                    ATTEMPTS  ERROR',
+        '0123-4567  team/webhook/0  {alertname="DiskFull", job="db \\"1\\""}  Thu 2026-01-01 00:00:00 UTC  4         unexpected status code 503: busy',
         '',
       ].join('\n'),
     );

@@ -3,8 +3,9 @@ import { formatLabelSet } from '@tocsin/labels/label-set';
 import { callNotifier } from '../client/call-api';
 import { forEachId } from '../command-line/arguments';
 import { type RunCommand, UsageError } from '../command-line/command';
+import { formatEventTime } from '../command-line/local-time';
 import type { FlagValues } from '../command-line/parse-flags';
-import { formatOutput, formatTable } from '../command-line/text-output';
+import { formatOutput, formatTitledTable } from '../command-line/text-output';
 
 const PAGE_SIZE = 1_000;
 
@@ -50,11 +51,11 @@ export function formatFailedNotifications(failed: readonly FailedNotification[])
     id,
     integration,
     formatLabelSet(groupLabels),
-    failedAt.replace(/\.\d+Z$/, 'Z'),
+    formatEventTime(failedAt),
     String(attempts),
     error,
   ]);
-  return formatTable([['ID', 'INTEGRATION', 'GROUP', 'FAILED AT', 'ATTEMPTS', 'ERROR'], ...rows]);
+  return formatTitledTable([['ID', 'INTEGRATION', 'GROUP', 'FAILED AT', 'ATTEMPTS', 'ERROR'], ...rows]);
 }
 
 /** Returns all failed notifications, newest first. */

@@ -41,7 +41,7 @@ describe('tocsin simulate', () => {
   }
 
   it("prints one line for each notification, in the user's time zone, without a server", async () => {
-    expect(await simulate(scenario)).toEqual(['Mon 2026-01-05 07:00:10  +10s  pager by webhook  firing: a']);
+    expect(await simulate(scenario)).toEqual(['Mon 2026-01-05 07:00:10 UTC-05  +10s  pager by webhook  firing: a']);
   });
 
   it('leaves out the clock without `start`, and names alerts by the labels in which they differ', async () => {
@@ -89,15 +89,15 @@ escalation_policies: { pager: { steps: [{ notify: [person: alice] }] } }`;
 
   it('adds labels, group keys, fingerprints, and the timeline with --verbose', async () => {
     expect((await simulate(scenario, '--verbose')).slice(0, 9)).toEqual([
-      'From Mon 2026-01-05 07:00:00 to Mon 2026-01-05 07:01:00 (UTC-05:00)',
+      'From Mon 2026-01-05 07:00:00 UTC-05 to Mon 2026-01-05 07:01:00 UTC-05',
       '',
       'Notifications',
-      '  Mon 2026-01-05 07:00:10  +10s  pager/webhook/0  firing: first notification',
+      '  Mon 2026-01-05 07:00:10 UTC-05  +10s  pager/webhook/0  firing: first notification',
       '    group     {}/{severity="critical"}:{alertname="a"}',
       expect.stringMatching(/^ {4}firing {4}\{alertname="a", severity="critical"\} {2}[0-9a-f]{16}$/),
       '',
       'Timeline',
-      expect.stringMatching(/^ {2}2026-01-05T12:00:00\.000Z {2}received {9}\S/),
+      expect.stringMatching(/^TIME +KIND +EVENT$/),
     ]);
   });
 

@@ -4,9 +4,9 @@ import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duratio
 import type { TextMap } from '@tocsin/go/maps';
 import { NO_DATA } from '@tocsin/labels/alert';
 import { formatLabelSet, type Labels, labelValue, readAlertName } from '@tocsin/labels/label-set';
-import { formatLocalDateTime, formatLocalOffset } from '../command-line/local-time';
+import { formatEventTime } from '../command-line/local-time';
 import { formatTable, stripControlCharacters, toLines } from '../command-line/text-output';
-import { formatEventLine } from './timeline';
+import { formatEvents } from './timeline';
 
 /** The most alert names, and the most alerts per name, that an output line lists before it says "and 3 more". */
 const MAX_LISTED = 5;
@@ -39,7 +39,7 @@ export function formatSimulation(simulation: Simulation, { labelSets, showsClock
   const hasPages = notifications.some(({ loudness }) => loudness !== undefined);
   const rows = notifications.map((notification) => {
     const { at, integration, loudness } = notification;
-    const row = showsClock ? [formatLocalDateTime(Date.parse(at))] : [];
+    const row = showsClock ? [formatEventTime(at)] : [];
     row.push(formatSinceStart(at, startMs), describeIntegration(integration));
     if (hasPages) row.push(loudness === undefined ? '' : NOTIFICATION_TYPES[loudness]);
     row.push(describeContent(notification, varyingByAlertname));
@@ -48,28 +48,24 @@ export function formatSimulation(simulation: Simulation, { labelSets, showsClock
   return formatTable(rows);
 }
 
-/**
- * Returns each notification with its reason, group key, and alerts, followed by the raw timeline, whose times are in
- * UTC.
- */
+/** Returns each notification with its reason, group key, and alerts, followed by the timeline. */
 export function formatVerboseSimulation({ start, end, notifications, events }: Simulation): string {
   const startMs = Date.parse(start);
-  const endMs = Date.parse(end);
   const lines = [
-    `From ${formatLocalDateTime(startMs)} to ${formatLocalDateTime(endMs)} (${formatLocalOffset(startMs)})`,
+    `From ${formatEventTime(start)} to ${formatEventTime(end)}`,
     '',
     notifications.length === 0 ? 'No notifications.' : 'Notifications',
     ...notifications.flatMap((notification) => listNotificationDetails(notification, startMs)),
     '',
     'Timeline',
   ];
-  return `${toLines(lines)}${events.map((event) => `  ${formatEventLine(event)}`).join('')}`;
+  return `${toLines(lines)}${formatEvents(events)}`;
 }
 
 function listNotificationDetails(notification: SimulatedNotification, startMs: number): string[] {
   const { at, integration, status, reason, loudness, groupKey, alerts } = notification;
   const type = loudness === undefined ? '' : `${NOTIFICATION_TYPES[loudness]}, `;
-  const time = `${formatLocalDateTime(Date.parse(at))}  ${formatSinceStart(at, startMs)}`;
+  const time = `${formatEventTime(at)}  ${formatSinceStart(at, startMs)}`;
   return [
     `  ${time}  ${integration}  ${type}${status}: ${reason}`,
     `    group     ${groupKey}`,

@@ -1,7 +1,10 @@
 import { type TimelinePage } from '@tocsin/api/timeline';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { FakeServer } from '../testing/fake-server';
+import { useTimeZone } from '../testing/time-zone';
 import { formatTimeline } from './timeline';
+
+useTimeZone('UTC');
 
 const view: TimelinePage = {
   events: [
@@ -12,7 +15,7 @@ const view: TimelinePage = {
       message: 'notified r by webhook',
       integration: 'r/webhook/0',
       receiver: 'r',
-      groupKey: '{}:{}',
+      groupKey: '{}/{team="db"}:{alertname="a"}',
     },
     { id: '1.0', at: '2026-01-05T12:00:00.000Z', kind: 'received', message: 'firing: a', fingerprints: ['f'] },
   ],
@@ -23,10 +26,11 @@ const view: TimelinePage = {
 describe('formatTimeline', () => {
   it('has one line for each event, oldest first', () => {
     expect(formatTimeline(view)).toBe(
-      '2026-01-05T12:00:00.000Z  received         firing: a\n' +
-        '2026-01-05T12:00:10.000Z  delivered        notified r by webhook  {}:{}\n',
+      'TIME                         KIND       EVENT\n' +
+        'Mon 2026-01-05 12:00:00 UTC  received   firing: a\n' +
+        'Mon 2026-01-05 12:00:10 UTC  delivered  notified r by webhook  {alertname="a"}\n',
     );
-    expect(formatTimeline({ events: [], next: null, latest: null })).toBe('no events\n');
+    expect(formatTimeline({ events: [], next: null, latest: null })).toBe('No events.\n');
   });
 });
 
@@ -55,7 +59,7 @@ describe('tocsin timeline', () => {
       latest: null,
     };
     notifier.responses = { 'GET /api/tocsin/v1/timeline?limit=100': forged };
-    expect((await notifier.tocsin('timeline')).out).toMatch(/^[^\p{Cc}]* notified alice\n$/u);
+    expect((await notifier.tocsin('timeline')).out).toMatch(/^TIME.*\n[^\p{Cc}]* notified alice\n$/u);
     const { out } = await notifier.tocsin('timeline', '-o', 'json');
     expect(out.replaceAll('\n', '')).not.toMatch(/\p{Cc}/u);
     expect(JSON.parse(out)).toEqual(forged);

@@ -1,7 +1,8 @@
 import { type TimelineEvent, type TimelinePage } from '@tocsin/api/timeline';
 import { callNotifier } from '../client/call-api';
 import { type RunCommand } from '../command-line/command';
-import { formatOutput } from '../command-line/text-output';
+import { formatEventTime } from '../command-line/local-time';
+import { formatOutput, formatTitledTable } from '../command-line/text-output';
 import { readPeriodQuery } from '../command-line/time-flags';
 
 const FILTERS = ['fingerprint', 'group', 'receiver', 'integration', 'kind', 'limit'];
@@ -18,12 +19,16 @@ export const timeline: RunCommand = async (flags, _args, console) => {
 
 /** Formats the events oldest first, like a log. The API returns them newest first. */
 export function formatTimeline({ events }: TimelinePage): string {
-  if (events.length === 0) return 'no events\n';
-  return events.toReversed().map(formatEventLine).join('');
+  return events.length === 0 ? 'No events.\n' : formatEvents(events.toReversed());
 }
 
-/** Formats an event as one line, with its time, kind, message, receiver, and group key. */
-export function formatEventLine({ at, kind, message, receiver, groupKey }: TimelineEvent): string {
-  const context = [receiver, groupKey].filter((part) => part !== undefined && !message.includes(part));
-  return `${[at, kind.padEnd(15), message, ...context].join('  ')}\n`;
+/** Formats events as a table, in the given order. The receiver and the group's labels follow each message. */
+export function formatEvents(events: readonly TimelineEvent[]): string {
+  const rows = events.map(({ at, kind, message, receiver = '', groupKey = '' }) => {
+    // A group key starts with the matchers of its route, which say less than the receiver does.
+    const groupLabels = groupKey.replace(/^.*?\}:(?=\{)/, '');
+    const context = [receiver, groupLabels].filter((part) => part !== '{}' && !message.includes(part));
+    return [formatEventTime(at), kind, [message, ...context].join('  ')];
+  });
+  return formatTitledTable([['TIME', 'KIND', 'EVENT'], ...rows]);
 }

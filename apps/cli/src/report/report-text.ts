@@ -15,7 +15,7 @@ import { formatTitledTable, toLines } from '../command-line/text-output';
 
 /** Formats a report for a terminal. */
 export function formatReport(report: Report, format: TimeFormat): string {
-  const tables = listTables(report, plain).map(formatTitledTable);
+  const tables = listTables(report, plain).map((table) => formatTitledTable(table));
   const advice = report.advice.map((one) => {
     const options = one.longerFor.map((option) => {
       const remaining = String(option.remaining).padStart(3);

@@ -6,8 +6,9 @@ import type { TextMap, ValueMap } from '@tocsin/go/maps';
 import { formatLabelSet } from '@tocsin/labels/label-set';
 import { callEvaluator } from '../client/call-api';
 import { type RunCommand, UsageError } from '../command-line/command';
+import { formatEventTime } from '../command-line/local-time';
 import type { FlagValues } from '../command-line/parse-flags';
-import { formatOutput, formatTable, toLines } from '../command-line/text-output';
+import { formatOutput, formatTitledTable, toLines } from '../command-line/text-output';
 import { readTimeParameter } from '../command-line/time-flags';
 
 interface ListedRule {
@@ -21,7 +22,8 @@ interface EvaluatedRule extends ListedRule {
 }
 
 export const listRules: RunCommand = async (flags, names, console) => {
-  console.out(formatOutput(flags, await loadRules(flags, names), ruleTable));
+  const rules = await loadRules(flags, names);
+  console.out(formatOutput(flags, rules, (printable) => ruleTable(printable, console.width)));
   return 0;
 };
 
@@ -58,7 +60,8 @@ function getRuleState(rule: Rule): (typeof STATES)[number] {
   return rule.type === 'alerting' && (rule.state === 'firing' || rule.state === 'pending') ? rule.state : 'ok';
 }
 
-function ruleTable(rules: readonly ListedRule[]): string {
+/** Formats the rules by state. Expressions are shortened to the terminal's `width`, unless that could cut an error. */
+function ruleTable(rules: readonly ListedRule[], width: number | undefined): string {
   if (rules.length === 0) return 'No rules.\n';
   const rows = STATES.flatMap((state) => rules.filter(({ rule }) => getRuleState(rule) === state)).map(
     ({ group, rule }) => [
@@ -71,7 +74,9 @@ function ruleTable(rules: readonly ListedRule[]): string {
       rule.lastError ?? rule.query,
     ],
   );
-  return formatTable([['STATE', 'RULE', 'GROUP', 'DURATION', 'ERROR OR EXPRESSION'], ...rows]) + formatWarnings(rules);
+  const header = ['STATE', 'RULE', 'GROUP', 'DURATION', 'ERROR OR EXPRESSION'];
+  const hasError = rules.some(({ rule }) => rule.health === 'err');
+  return formatTitledTable([header, ...rows], hasError ? {} : { width }) + formatWarnings(rules);
 }
 
 /** How many rules to name for each warning. */
@@ -96,9 +101,9 @@ function evaluationsText({ group, rule, evaluations }: EvaluatedRule): string {
   const [last] = evaluations;
   if (last === undefined) return `${head}${query}  Not evaluated yet by this evaluator.\n`;
   const rows = evaluations.map(({ time, duration, samples, error = '' }) => {
-    return [time, formatSeconds(duration), String(samples), error];
+    return [formatEventTime(time), formatSeconds(duration), String(samples), error];
   });
-  return `${head}${query}${formatTable([['TIME', 'DURATION', 'SAMPLES', 'ERROR'], ...rows])}Repeat the last query: ${last.curl}\n`;
+  return `${head}${query}${formatTitledTable([['TIME', 'DURATION', 'SAMPLES', 'ERROR'], ...rows])}Repeat the last query: ${last.curl}\n`;
 }
 
 /** Formats a duration as in `4ms` or `1.5s`. */

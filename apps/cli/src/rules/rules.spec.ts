@@ -1,5 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { FakeServer } from '../testing/fake-server';
+import { useTimeZone } from '../testing/time-zone';
+
+useTimeZone('UTC');
 
 let evaluator: FakeServer;
 beforeEach(async () => (evaluator = await FakeServer.start('{"error": "no such rule"}', 'evaluator.url')));
@@ -70,9 +73,9 @@ describe('tocsin rules', () => {
       '',
       'Down, group web of web.yml, every 1m30s',
       '  d > 0',
-      'TIME                  DURATION  SAMPLES  ERROR',
-      '2026-01-01T00:01:30Z  1.0s      0        timeout',
-      '2026-01-01T00:00:00Z  100ms     3',
+      'TIME                         DURATION  SAMPLES  ERROR',
+      'Thu 2026-01-01 00:01:30 UTC  1.0s      0        timeout',
+      'Thu 2026-01-01 00:00:00 UTC  100ms     3',
       'Repeat the last query: curl x',
       '',
     ]);

@@ -2,7 +2,8 @@ import type { ShadowDifference, ShadowReport } from '@tocsin/api/shadow';
 import { formatCount } from '@tocsin/common/format-count';
 import { callNotifier } from '../client/call-api';
 import { INCONCLUSIVE_EXIT_CODE, type RunCommand } from '../command-line/command';
-import { formatOutput, formatTable, formatUtcTime, toLines } from '../command-line/text-output';
+import { formatEventTime } from '../command-line/local-time';
+import { formatOutput, formatTitledTable, toLines } from '../command-line/text-output';
 
 const LIMITS = 'Counts are approximate. Message texts are not compared, and receivers are not tested.';
 
@@ -23,7 +24,7 @@ export const shadowReport: RunCommand = async (flags, _args, console) => {
 function formatReport(report: ShadowReport): string {
   const { alertmanagers, since, alerts, notComparedSeconds, differences, omittedDifferences, warnings } = report;
   const cause = report.isSinceConfigChange ? ', when the configuration last changed' : '';
-  const following = `Following ${alertmanagers.join(', ')} since ${formatUtcTime(since)}${cause}`;
+  const following = `Following ${alertmanagers.join(', ')} since ${formatEventTime(since)}${cause}`;
   const counts = Object.entries(report.notifications).map(([kind, { alertmanager, tocsin }]) => [
     kind,
     String(alertmanager),
@@ -34,7 +35,7 @@ function formatReport(report: ShadowReport): string {
   const lines = [
     `${following}: ${formatCount(alerts, 'alert')}, ${notComparedSeconds} s not compared.`,
     '',
-    formatTable([['Integration', 'Alertmanager sent', 'Tocsin would have sent'], ...counts]),
+    formatTitledTable([['Integration', 'Alertmanager sent', 'Tocsin would have sent'], ...counts]),
     isInconclusive
       ? 'Inconclusive: no alert has been compared yet.'
       : `Differences: ${differences.length + omittedDifferences}${omitted}`,
@@ -47,5 +48,5 @@ function formatReport(report: ShadowReport): string {
 }
 
 function formatDifference({ at, subject, alertmanager, tocsin }: ShadowDifference): string[] {
-  return [`${formatUtcTime(at)}  ${subject}`, `  Alertmanager: ${alertmanager}`, `  Tocsin:       ${tocsin}`];
+  return [`${formatEventTime(at)}  ${subject}`, `  Alertmanager: ${alertmanager}`, `  Tocsin:       ${tocsin}`];
 }

@@ -68,9 +68,9 @@ describe('tocsin check schedule', () => {
     expect(await check(calendar)).toEqual({
       code: 1,
       err: '',
-      out: `Compared until Mon 25 Jan 09:00 CET: 5 shifts, 1 difference
+      out: `Compared until Mon 2027-01-25 09:00 CET: 5 shifts, 1 difference
 
-  Wed 20 Jan 09:00 to Thu 21 Jan 09:00   calendar: bob    schedule: alice
+  Wed 2027-01-20 09:00 CET to Thu 2027-01-21 09:00 CET   calendar: bob    schedule: alice
 
 To follow the calendar, add to the schedule:
     overrides:
@@ -93,7 +93,7 @@ To follow the calendar, add to the schedule:
   it("prints the calendar's first shifts instead of overrides if most of the time differs", async () => {
     const { code, out } = await check(aCalendar(anEvent('bob', 4, 11), anEvent('alice', 11, 18)));
     expect(code).toBe(1);
-    expect(out).toContain('first shifts are:\n  Mon 4 Jan 09:00 to Mon 11 Jan 09:00    bob\n');
+    expect(out).toContain('first shifts are:\n  Mon 2027-01-04 09:00 CET to Mon 2027-01-11 09:00 CET   bob\n');
     expect(out).not.toContain('overrides:');
   });
 
@@ -147,7 +147,7 @@ To follow the calendar, add to the schedule:
     ['a line that breaks inside a character', Buffer.from(twoWeeks.replace('ü', '\xc3\r\n \xbc'), 'latin1')],
     ['a time zone of Windows', twoWeeks.replaceAll('Europe/Berlin', 'W. Europe Standard Time')],
   ])('reads all shifts of a calendar with %s', async (_, calendar) => {
-    expect((await check(calendar)).out).toBe('Compared until Mon 18 Jan 09:00 CET: 2 shifts, 0 differences\n');
+    expect((await check(calendar)).out).toBe('Compared until Mon 2027-01-18 09:00 CET: 2 shifts, 0 differences\n');
   });
 
   it("reads all-day events in the schedule's time zone", async () => {

@@ -4,15 +4,11 @@ import { singleSection, text, texts } from '../command-line/flag';
 import { outputFlag } from '../command-line/text-output';
 import { LOCAL_CONFIG_FLAGS, localConfigFlag } from '../options/local-config';
 
-const QUERY: Omit<Command, 'name' | 'summary'> = {
-  sections: singleSection(outputFlag('table'), ...notifierFlags()),
-  load: async () => (await import('./overrides')).queryOverrides,
-};
-
 /** The commands that show, change, and check schedules. */
 export const SHIFT_COMMANDS: readonly Command[] = [
   {
     name: 'oncall',
+    aliases: ['oncall list'],
     args: '[SCHEDULE]',
     summary: 'Shows who is on call, or the shifts of a schedule.',
     details: "A date is in the schedule's time zone, and a time of day without a date is in yours.",
@@ -42,7 +38,13 @@ export const SHIFT_COMMANDS: readonly Command[] = [
     ),
     load: async () => (await import('./overrides')).addOverride,
   },
-  { ...QUERY, name: 'override query', summary: 'Lists the live overrides that have not ended.' },
+  {
+    name: 'override list',
+    aliases: ['override', 'override query'],
+    summary: 'Lists the live overrides that have not ended.',
+    sections: singleSection(outputFlag('table'), ...notifierFlags()),
+    load: async () => (await import('./overrides')).queryOverrides,
+  },
   {
     name: 'override expire',
     args: 'ID…',
@@ -54,7 +56,6 @@ export const SHIFT_COMMANDS: readonly Command[] = [
     ),
     load: async () => (await import('./overrides')).expireOverrides,
   },
-  { ...QUERY, name: 'override', summary: 'Same as `override query`.' },
   {
     name: 'check schedule',
     args: 'SCHEDULE FILE',

@@ -3,7 +3,7 @@ import { formatCount } from '@tocsin/common/format-count';
 import { localToEpochMs, toLocalMs } from '@tocsin/common/time/local-time';
 import type { Zone } from '@tocsin/go/time/zone';
 import { formatInZone, type Schedule } from '@tocsin/notifier/on-call/schedules/schedule';
-import { formatShiftTime, formatZonedShiftTime } from '@tocsin/notifier/on-call/schedules/shift-time';
+import { formatTableTime } from '../command-line/local-time';
 import { formatTable } from '../command-line/text-output';
 import { type CalendarShift, type Difference, hasWrongPerson } from './compare-schedule';
 
@@ -23,7 +23,7 @@ const MAX_EXAMPLES = 8;
 export function formatComparison(comparison: Comparison): string {
   const { schedule, calendar, differences, fromMs, toMs } = comparison;
   const counts = `${formatCount(calendar.length, 'shift')}, ${formatCount(differences.length, 'difference')}`;
-  const summary = `Compared until ${formatZonedShiftTime(toMs, schedule.zone)}: ${counts}\n`;
+  const summary = `Compared until ${formatTableTime(toMs, schedule.zone)}: ${counts}\n`;
   if (differences.length === 0) return summary;
   const differentMs = sumBy(differences.filter(hasWrongPerson), ({ startMs, endMs }) => endMs - startMs);
   const isRotationWrong = differentMs > (toMs - fromMs) / 2;
@@ -34,7 +34,7 @@ export function formatComparison(comparison: Comparison): string {
 }
 
 function formatPeriod({ startMs, endMs }: Pick<Difference, 'startMs' | 'endMs'>, zone: Zone): string {
-  return `  ${formatShiftTime(startMs, zone)} to ${formatShiftTime(endMs, zone)} `;
+  return `  ${formatTableTime(startMs, zone)} to ${formatTableTime(endMs, zone)} `;
 }
 
 function formatDifferences(differences: readonly Difference[], zone: Zone): string {

@@ -32,8 +32,8 @@ describe('tocsin oncall', () => {
   it('says who is on call now, until when, and who is next', async () => {
     expect(await notifier.tocsin('oncall')).toEqual({
       code: 0,
-      out: `SCHEDULE  ON CALL  UNTIL                               THEN
-db        alice    Mon 2026-12-28 09:00 Europe/Berlin  (no one)
+      out: `SCHEDULE  ON CALL  UNTIL                     THEN
+db        alice    Mon 2026-12-28 09:00 CET  (no one)
 web       carol    more than four weeks
 `,
       err: '',
@@ -42,10 +42,10 @@ web       carol    more than four weeks
 
   it('lists the shifts of a schedule', async () => {
     expect((await notifier.tocsin('oncall', 'db')).out).toBe(
-      `FROM                  UNTIL                               ON CALL
-now                   Mon 2026-12-28 09:00 Europe/Berlin  alice
-Mon 2026-12-28 09:00  Mon 2026-12-28 17:00 Europe/Berlin  (no one)
-Mon 2026-12-28 17:00  more than four weeks                bob
+      `FROM                      UNTIL                     ON CALL
+now                       Mon 2026-12-28 09:00 CET  alice
+Mon 2026-12-28 09:00 CET  Mon 2026-12-28 17:00 CET  (no one)
+Mon 2026-12-28 17:00 CET  more than four weeks      bob
 `,
     );
     expect(await notifier.tocsin('oncall', 'dbs')).toMatchObject({

@@ -4,9 +4,9 @@ import { parseWrittenTime } from '@tocsin/common/time/written-time';
 import { getZone } from '@tocsin/notifier/suppression/time-intervals/time-interval';
 import { callNotifier } from '../client/call-api';
 import { type RunCommand, UsageError } from '../command-line/command';
-import { formatInLayout } from '../command-line/local-time';
+import { formatTableTime } from '../command-line/local-time';
 import type { FlagValues } from '../command-line/parse-flags';
-import { formatOutput, formatTable } from '../command-line/text-output';
+import { formatOutput, formatTitledTable } from '../command-line/text-output';
 import { readTimeParameter } from '../command-line/time-flags';
 
 /** Runs `tocsin oncall`, which prints who is on call now, or the shifts of a schedule or a period. */
@@ -56,7 +56,7 @@ function formatOnCallTable(schedules: readonly Schedule[]): string {
     const end = describeEnd(next?.from ?? null, location);
     return [name, describePerson(shifts[0]), end, next === undefined ? '' : describePerson(next)];
   });
-  return formatTable([['SCHEDULE', 'ON CALL', 'UNTIL', 'THEN'], ...rows]);
+  return formatTitledTable([['SCHEDULE', 'ON CALL', 'UNTIL', 'THEN'], ...rows]);
 }
 
 function formatShiftTables(schedules: readonly Schedule[]): string {
@@ -68,11 +68,11 @@ function formatShiftTables(schedules: readonly Schedule[]): string {
 function formatShiftTable({ location, shifts }: Schedule, hasPeriod = false): string {
   if (shifts.length === 0) return 'Tocsin has no record of this period.\n';
   const rows = shifts.map((shift, at) => [
-    at === 0 && !hasPeriod ? 'now' : localTime(shift.from, location),
+    at === 0 && !hasPeriod ? 'now' : formatTableTime(shift.from, getZone(location)),
     describeEnd(shift.until, location),
     `${describePerson(shift)}${shift.override === undefined ? '' : ' (override)'}`,
   ]);
-  return formatTable([['FROM', 'UNTIL', 'ON CALL'], ...rows]);
+  return formatTitledTable([['FROM', 'UNTIL', 'ON CALL'], ...rows]);
 }
 
 function describePerson(shift: Shift | undefined): string {
@@ -80,10 +80,5 @@ function describePerson(shift: Shift | undefined): string {
 }
 
 function describeEnd(until: string | null, location: string): string {
-  return until === null ? 'more than four weeks' : `${localTime(until, location)} ${location}`;
-}
-
-/** Formats a time in the schedule's time zone, such as `Mon 2026-12-28 09:00`. */
-function localTime(time: string, location: string): string {
-  return formatInLayout(Date.parse(time), 'Mon 2006-01-02 15:04', getZone(location));
+  return until === null ? 'more than four weeks' : formatTableTime(until, getZone(location));
 }

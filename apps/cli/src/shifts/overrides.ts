@@ -1,13 +1,13 @@
 import type { AddedOverride, NewOverride, Override, OverrideEffect, Overrides } from '@tocsin/api/overrides';
 import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { LOCAL, type Zone } from '@tocsin/go/time/zone';
-import { formatShiftTime, formatZonedShiftTime } from '@tocsin/notifier/on-call/schedules/shift-time';
 import { getZone } from '@tocsin/notifier/suppression/time-intervals/time-interval';
 import { callNotifier } from '../client/call-api';
 import { readActor, requireActor } from '../command-line/arguments';
 import { type Console, type RunCommand, UsageError } from '../command-line/command';
+import { formatTableTime } from '../command-line/local-time';
 import type { FlagValues } from '../command-line/parse-flags';
-import { formatOutput, formatTable, stripControlCharacters } from '../command-line/text-output';
+import { formatOutput, formatTable, formatTitledTable, stripControlCharacters } from '../command-line/text-output';
 import { readTimeParameter } from '../command-line/time-flags';
 import { fetchSchedules, findSchedule } from './on-call';
 
@@ -90,7 +90,7 @@ async function findShiftEnd(
 function formatChanges({ shifts }: OverrideEffect, findZone: FindZone): string {
   if (shifts.length === 0) return 'No shift changed.\n';
   const rows = shifts.map(({ schedule, person, insteadOf, from, until }) => {
-    const [start, end] = [from, until].map((time) => formatShiftTime(Date.parse(time), findZone(schedule)));
+    const [start, end] = [from, until].map((time) => formatTableTime(time, findZone(schedule)));
     return [schedule, `${start} to ${end} `, `${person ?? 'no one'} instead of ${insteadOf ?? 'no one'}`];
   });
   return formatTable(rows);
@@ -106,10 +106,10 @@ function formatOverrides(overrides: readonly Override[], findZone: FindZone): st
     id,
     schedule ?? '(all)',
     insteadOf === null ? person : `${person} instead of ${insteadOf}`,
-    formatShiftTime(Date.parse(from), findZone(schedule)),
-    formatZonedShiftTime(Date.parse(until), findZone(schedule)),
+    formatTableTime(from, findZone(schedule)),
+    formatTableTime(until, findZone(schedule)),
     by,
     noEffect === undefined ? note : `(no effect: ${noEffect}) ${note}`,
   ]);
-  return formatTable([['ID', 'SCHEDULE', 'ON CALL', 'FROM', 'UNTIL', 'BY', 'NOTE'], ...rows]);
+  return formatTitledTable([['ID', 'SCHEDULE', 'ON CALL', 'FROM', 'UNTIL', 'BY', 'NOTE'], ...rows]);
 }

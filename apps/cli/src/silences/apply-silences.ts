@@ -3,9 +3,9 @@ import { matcherFromApi } from '@tocsin/labels/matchers/api-matcher';
 import { formatMatchers } from '@tocsin/labels/matchers/matcher';
 import { callNotifier, ResponseError } from '../client/call-api';
 import { type Console, type RunCommand } from '../command-line/command';
+import { formatTableTime } from '../command-line/local-time';
 import type { FlagValues } from '../command-line/parse-flags';
 import { describeInput, failToRead, readInput } from '../command-line/read-input';
-import { formatUtcTime } from '../command-line/text-output';
 import { checkSilencesFile } from './check-silences-file';
 import { type ApplyStep, planApply } from './plan-apply';
 import { describeSchedule, expireSilence, postSilence } from './silences';
@@ -56,7 +56,7 @@ function describeStep(step: ApplyStep, fileName: string, isDryRun: boolean): str
   const fields = step.kind === 'change' ? ` (${step.fields.join(', ')})` : '';
   const { matchers, startsAt, endsAt } = step.silence;
   const repeats = describeSchedule(step.silence);
-  const period = `from ${formatUtcTime(startsAt)} to ${formatUtcTime(endsAt)}`;
+  const period = `from ${formatTableTime(startsAt)} to ${formatTableTime(endsAt)}`;
   const schedule = repeats === '' ? '' : `, repeating ${repeats}`;
   return `${verb} ${source}${fields}: ${formatMatchers(matchers.map(matcherFromApi))} ${period}${schedule}`;
 }

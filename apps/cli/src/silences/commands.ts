@@ -15,19 +15,6 @@ const ANNOTATION = texts('annotation', 'NAME=VALUE', 'Add an annotation to the s
 
 const REQUIRE_COMMENT = optOut('require-comment', 'Fail without --comment.');
 
-const QUERY: Omit<Command, 'name' | 'summary'> = {
-  args: '[MATCHER…]',
-  sections: singleSection(
-    optIn('expired', 'Show expired silences.'),
-    duration('within', null, 'Show only silences that expire within this duration, or with --expired, that did.'),
-    text('created-by', 'TEXT', 'Show only silences by this author.'),
-    text('id', 'TEXT', 'Show only the silence with this ID.'),
-    ...LIST_FLAGS,
-    ...ALERTMANAGER_FLAGS,
-  ),
-  load: async () => (await import('./silences')).querySilences,
-};
-
 export const SILENCE_COMMANDS: readonly Command[] = [
   {
     name: 'silence add',
@@ -89,10 +76,20 @@ export const SILENCE_COMMANDS: readonly Command[] = [
     load: async () => (await import('./run-silenced')).runSilenced,
   },
   {
-    ...QUERY,
-    name: 'silence query',
+    name: 'silence list',
+    aliases: ['silence', 'silence query'],
     summary: 'Lists active and pending silences.',
     details: 'If you give matchers, it lists only the silences that contain them.',
+    args: '[MATCHER…]',
+    sections: singleSection(
+      optIn('expired', 'Show expired silences.'),
+      duration('within', null, 'Show only silences that expire within this duration, or with --expired, that did.'),
+      text('created-by', 'TEXT', 'Show only silences by this author.'),
+      text('id', 'TEXT', 'Show only the silence with this ID.'),
+      ...LIST_FLAGS,
+      ...ALERTMANAGER_FLAGS,
+    ),
+    load: async () => (await import('./silences')).querySilences,
   },
   {
     name: 'silence update',
@@ -124,11 +121,5 @@ export const SILENCE_COMMANDS: readonly Command[] = [
       'FILE is the output of `silence query --output=json` from tocsin or amtool, or - for standard input. Prints the IDs. Silences that the server does not already have get new IDs.',
     sections: singleSection(...ALERTMANAGER_FLAGS),
     load: async () => (await import('./silences')).importSilences,
-  },
-  {
-    ...QUERY,
-    name: 'silence',
-    summary: 'Same as `silence query`.',
-    details: 'To filter by alert name, write alertname=NAME, because a single word is read as a subcommand.',
   },
 ];

@@ -3,7 +3,10 @@ import { userInfo } from 'node:os';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { parseSilenceArguments } from './silences';
 import { FakeServer } from '../testing/fake-server';
+import { useTimeZone } from '../testing/time-zone';
 import { parseCommandLine } from '../testing/parse-command-line';
+
+useTimeZone('UTC');
 
 const nowMs = Date.UTC(2026, 0, 1);
 /** The query parameter that says who changes a silence. */
@@ -141,9 +144,9 @@ describe('tocsin silence query', () => {
     const { code, out } = await tocsin('silence', 'query', 'X', 'a!~b.*');
     const [head, first, second, ...rest] = out.split('\n');
     expect([code, rest]).toEqual([0, ['']]);
-    expect(head).toMatch(/^ID {5}Matchers +State +Starts At +Ends At +Created By {2}Comment$/);
+    expect(head).toMatch(/^ID {5}MATCHERS +STATE +FROM +UNTIL +BY {2}COMMENT$/);
     expect(first).toMatch(
-      /^soon {3}alertname="X" a!~"b\.\*" {2}active {2}(\d{4}-\d\d-\d\d \d\d:\d\d:\d\d UTC {2}){2}me {10}because of it$/,
+      /^soon {3}alertname="X" a!~"b\.\*" {2}active {2}(\w{3} \d{4}-\d\d-\d\d \d\d:\d\d UTC {2}){2}me {2}because of it$/,
     );
     expect(second).toContain('later');
   });
@@ -154,13 +157,15 @@ describe('tocsin silence query', () => {
     const silences = [{ ...apiSilence('a', hourMs), ...times, annotations }];
     notifier.responses = { 'GET /api/v2/silences?expired=false': silences };
     const { out } = await tocsin('silence', 'query');
-    expect(out).toContain('pending  2100-01-12 01:00:00 UTC  2100-01-12 03:00:00 UTC  "0 2 * * tue" in Europe/Berlin');
+    expect(out).toContain(
+      'pending  Tue 2100-01-12 01:00 UTC  Tue 2100-01-12 03:00 UTC  "0 2 * * tue" in Europe/Berlin',
+    );
   });
 
   it('adds a column for the login if a silence has one', async () => {
     notifier.responses = { 'GET /api/v2/silences?expired=false': [{ ...apiSilence('a', hourMs), login: 'ops' }] };
     const { out } = await tocsin('silence', 'query', '--created-by=me');
-    expect(out).toMatch(/Created By {2}Comment +Login\n.* me +because of it +ops\n$/);
+    expect(out).toMatch(/BY {2}LOGIN +COMMENT\n.* me +ops +because of it\n$/);
   });
 
   it.each<[string[], string]>([

@@ -9,9 +9,10 @@ import { formatMatcher } from '@tocsin/labels/matchers/matcher';
 import { callNotifier, callServer } from '../client/call-api';
 import { forEachId, parseMatcherArguments, parsePairs, getUserName } from '../command-line/arguments';
 import { type Console, type RunCommand, UsageError } from '../command-line/command';
+import { formatTableTime } from '../command-line/local-time';
 import type { FlagValues } from '../command-line/parse-flags';
 import { describeInput, failToRead, readInput } from '../command-line/read-input';
-import { formatOutput, formatTable, formatUtcTime, toLines } from '../command-line/text-output';
+import { formatOutput, formatTitledTable, toLines } from '../command-line/text-output';
 import { readTimeFlag, readZone } from '../command-line/time-flags';
 
 /**
@@ -194,27 +195,21 @@ function formatSilences(flags: FlagValues, silences: readonly Silence[]): string
 
 /** Formats silences as a table. The columns for the schedule and the login appear only if a silence has one. */
 function silenceTable(silences: readonly Silence[]): string {
+  if (silences.length === 0) return 'No silences.\n';
   const nowMs = Date.now();
-  const columns: readonly Column[] = [
-    { title: 'ID', format: ({ id }) => id },
-    { title: 'Matchers', format: ({ matchers }) => matchers.map(matcherFromApi).map(formatMatcher).join(' ') },
-    { title: 'State', format: (silence) => describeState(silence, nowMs) },
-    { title: 'Starts At', format: ({ startsAt }) => formatUtcTime(startsAt) },
-    { title: 'Ends At', format: ({ endsAt }) => formatUtcTime(endsAt) },
-    { title: 'Repeats', format: describeSchedule, isOptional: true },
-    { title: 'Created By', format: ({ createdBy }) => createdBy },
-    { title: 'Comment', format: ({ comment }) => comment },
-    { title: 'Login', format: ({ login = '' }) => login, isOptional: true },
-  ];
-  const shown = columns.filter(({ format, isOptional }) => !isOptional || silences.some((one) => format(one) !== ''));
-  const rows = silences.map((silence) => shown.map(({ format }) => format(silence)));
-  return formatTable([shown.map(({ title }) => title), ...rows]);
-}
-
-interface Column {
-  readonly title: string;
-  readonly format: (silence: Silence) => string;
-  readonly isOptional?: true;
+  const rows = silences.map((silence) => [
+    silence.id,
+    silence.matchers.map(matcherFromApi).map(formatMatcher).join(' '),
+    describeState(silence, nowMs),
+    formatTableTime(silence.startsAt),
+    formatTableTime(silence.endsAt),
+    describeSchedule(silence),
+    silence.createdBy,
+    silence.login ?? '',
+    silence.comment,
+  ]);
+  const header = ['ID', 'MATCHERS', 'STATE', 'FROM', 'UNTIL', 'REPEATS', 'BY', 'LOGIN', 'COMMENT'];
+  return formatTitledTable([header, ...rows], { optional: ['REPEATS', 'LOGIN'] });
 }
 
 /** Derives the state from the times, because `silence update` prints silences whose `status` is from before the update. */

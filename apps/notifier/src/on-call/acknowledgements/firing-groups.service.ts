@@ -1,7 +1,8 @@
 import { Injectable } from '@nestjs/common';
-import type { FiringGroup } from '@tocsin/api/acknowledgements';
+import type { AlertStates, FiringGroup } from '@tocsin/api/acknowledgements';
 import { addCount } from '@tocsin/common/collections';
 import { Clock } from '@tocsin/common/time/clock';
+import { runInSlices } from '@tocsin/common/time/slices';
 import { streamJsonArray } from '@tocsin/http/requests/json-text';
 import type { Query } from '@tocsin/http/requests/query.schema';
 import type { GroupWithAlerts, QueryResults } from '../../dispatch/alert-queries/alert-queries';
@@ -9,6 +10,7 @@ import { AlertQueriesService } from '../../dispatch/alert-queries/alert-queries.
 import type { AcknowledgementSummary } from '../../storage/notifications/notification-record';
 import { ActiveOnCall } from '../active-on-call';
 import { toAcknowledgementJson } from './acknowledgement-json';
+import { findAlertStates } from './alert-states';
 import type { CurrentAcknowledgements } from './current-acknowledgements';
 import { CurrentAcknowledgementsService } from './current-acknowledgements.service';
 
@@ -26,6 +28,11 @@ export class FiringGroupsService {
   stream(query: Query): Generator<string> {
     const found = this.queries.findGroups(query);
     return groupsJson(found, this.current.at(this.clock.nowMs()), this.active.config.escalationPolicies);
+  }
+
+  /** Returns which firing alerts are acknowledged or muted. */
+  getAlertStates(): Promise<AlertStates> {
+    return runInSlices(findAlertStates(this.queries.findGroups({}), this.current.at(this.clock.nowMs())));
   }
 }
 
