@@ -67,6 +67,8 @@ function responsesOf(endpoint: Endpoint): Schema {
   return {
     200: describeSuccess(endpoint),
     ...(isForwarded && { 204: { description: 'The notifier has no evaluator.' } }),
+    401: { $ref: '#/components/responses/Unauthorized' },
+    403: { $ref: '#/components/responses/Forbidden' },
     ...Object.fromEntries(Object.entries(errors).map(([status, description]) => [status, failure(description)])),
     default: failure('400: the request is invalid. 503: try again later.'),
   };
@@ -77,8 +79,9 @@ function describe(endpoint: Endpoint): Schema {
   const schema = { type: 'string' };
   const parameters = [
     ...Array.from(path.matchAll(/\{(\w+)\}/g), ([, name]) => ({ name, in: 'path', required: true, schema })),
-    ...Object.entries(query).map(([name, description]) => {
-      return { name, in: 'query', description, required: isRequired(description), schema };
+    ...Object.entries(query).map(([name, parameter]) => {
+      const { description, ...type } = parameter;
+      return { name, in: 'query', description, required: isRequired(parameter), schema: type };
     }),
   ];
   return {
@@ -142,6 +145,16 @@ export const openApi = {
     securitySchemes: {
       basic: { type: 'http', scheme: 'basic', description: 'If --web.config.file has users.' },
       token: { type: 'http', scheme: 'bearer', description: 'A token of --access.file.' },
+    },
+    responses: {
+      Unauthorized: {
+        description: 'The server requires a login, and the credentials are missing or wrong.',
+        content: plainText,
+      },
+      Forbidden: {
+        description: "The login lacks the role for this request, or the request's origin or host is not allowed.",
+        content: plainText,
+      },
     },
     schemas: Object.fromEntries(Object.entries(types.schemas).sort(([a], [b]) => (a < b ? -1 : 1))),
   },

@@ -1,8 +1,9 @@
 // Reads the endpoints of Tocsin's own API from the decorators of their routes.
 import { ROUTE_ARGS_METADATA } from '@nestjs/common/constants';
 import { FASTIFY_ROUTE_CONFIG_METADATA } from '@nestjs/platform-fastify/constants';
+import { mapValues } from '@tocsin/common/records';
 import { BodyPipe, QueryPipe } from '@tocsin/http/requests/request.pipe';
-import { type Operation, OPERATION_METADATA } from '@tocsin/http/server/operation.decorator';
+import { type Operation, OPERATION_METADATA, type QueryParameter } from '@tocsin/http/server/operation.decorator';
 import { DEFAULT_MAX_BODY_BYTES, type RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type * as z from 'zod';
 import { evaluatorRoutes, notifierRoutes, type Route } from '../routes';
@@ -15,7 +16,7 @@ export interface Endpoint extends Operation {
   /** The path below `BASE`, such as `/groups/{id}/acknowledgement`. */
   readonly path: string;
   readonly server: 'notifier' | 'evaluator';
-  readonly query: Readonly<Record<string, string>>;
+  readonly query: Readonly<Record<string, QueryParameter>>;
   readonly isBodyOptional: boolean;
   readonly maxBodyBytes: number;
 }
@@ -51,24 +52,27 @@ export function toEndpoint(route: Route, server: Endpoint['server']): Endpoint |
       .replace(/:(\w+)/g, '{$1}')
       .replace(/\/$/, ''),
     server,
-    query: operation.query ?? describeParameters(queryPipe?.schema.shape ?? {}),
+    query: operation.query
+      ? mapValues(operation.query, toParameter)
+      : mapValues(queryPipe?.schema.shape ?? {}, describeParameter),
     ...(body !== undefined && { body }),
     isBodyOptional: bodyPipe?.options.isOptional ?? false,
     maxBodyBytes: flags.maxBodyBytes ?? DEFAULT_MAX_BODY_BYTES,
   };
 }
 
-function describeParameters(shape: Readonly<Record<string, z.ZodType>>): Record<string, string> {
-  const entries = Object.entries(shape).map(([name, schema]) => {
-    const { description = '' } = schema;
-    const needsPrefix = !schema.safeParse(undefined).success && !isRequired(description);
-    return [name, needsPrefix ? `Required. ${description}`.trim() : description];
-  });
-  return Object.fromEntries(entries);
+function toParameter(declared: string | QueryParameter): QueryParameter {
+  return typeof declared === 'string' ? { type: 'string', description: declared } : declared;
+}
+
+function describeParameter(schema: z.ZodType): QueryParameter {
+  const parameter: QueryParameter = { type: 'string', ...schema.meta(), description: schema.description ?? '' };
+  const needsPrefix = !schema.safeParse(undefined).success && !isRequired(parameter);
+  return needsPrefix ? { ...parameter, description: `Required. ${parameter.description}`.trim() } : parameter;
 }
 
 /** Returns whether the description of a query parameter marks it as required. */
-export function isRequired(description: string): boolean {
+export function isRequired({ description }: QueryParameter): boolean {
   return description.startsWith('Required.');
 }
 

@@ -24,7 +24,21 @@ export const textParameter = parameter('a text', (text) => text);
 export const timeParameter = parameter('a time such as 2026-01-31T12:00:00Z', (text) => {
   const parsed = parseRfc3339(text);
   return parsed.ok && text !== '' ? parsed.ms : null;
-});
+}).meta({ format: 'date-time' });
+
+export const booleanParameter = parameter('true or false', (text) =>
+  text === 'true' || text === 'false' ? text === 'true' : null,
+).meta({ type: 'boolean' });
+
+/** Creates the schema of a whole number from 1 to `maximum`, which is `byDefault` if absent. */
+export function countParameter(maximum: number, byDefault: number) {
+  return parameter(`a number from 1 to ${maximum}`, (text) => {
+    const count = /^\d{1,9}$/.test(text) ? Number(text) : 0;
+    return count >= 1 && count <= maximum ? count : null;
+  })
+    .transform((count) => count ?? byDefault)
+    .meta({ type: 'integer', minimum: 1, maximum, default: byDefault });
+}
 
 /** Label matchers, which still have to be compiled. */
 export const matchersParameter = parameter('matchers such as {severity="critical"}', (text) => {
@@ -36,9 +50,4 @@ export const matchersParameter = parameter('matchers such as {severity="critical
 const DEFAULT_LIMIT = 100;
 const MAX_LIMIT = 1_000;
 
-export const limitParameter = parameter(`a number from 1 to ${MAX_LIMIT}`, (text) => {
-  const limit = /^\d{1,9}$/.test(text) ? Number(text) : 0;
-  return limit >= 1 && limit <= MAX_LIMIT ? limit : null;
-})
-  .transform((limit) => limit ?? DEFAULT_LIMIT)
-  .describe(`Number of items on a page, up to ${MAX_LIMIT}. Default: ${DEFAULT_LIMIT}.`);
+export const limitParameter = countParameter(MAX_LIMIT, DEFAULT_LIMIT).describe('Number of items on a page.');

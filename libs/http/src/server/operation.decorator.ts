@@ -1,8 +1,14 @@
 import { applyDecorators, HttpCode, SetMetadata } from '@nestjs/common';
-import type { TextMap } from '@tocsin/go/maps';
 
 /** The name of a type in `libs/api`, such as `Cluster` or `LastPush[]`, a zod schema, or a JSON Schema. */
 export type PayloadType = string | object;
+
+/** The JSON Schema of a query parameter, with its description. */
+export interface QueryParameter {
+  readonly description: string;
+  readonly type: 'string' | 'integer' | 'boolean' | 'array';
+  readonly [keyword: string]: unknown;
+}
 
 /**
  * The description of a route of Tocsin's own API.
@@ -19,10 +25,10 @@ export interface Operation {
   /** Whether the notifier proxies this request to the rule evaluator instead of handling it itself. */
   readonly isForwarded?: true;
   /**
-   * Descriptions of the query parameters, by name. Begin with "Required." if one is. Default: those in the route's
-   * `QueryPipe`.
+   * The query parameters by name. Any string needs only its description. Begin a description with "Required." if the
+   * parameter is. Default: those in the route's `QueryPipe`, whose `meta` has the fields of a `QueryParameter`.
    */
-  readonly query?: TextMap;
+  readonly query?: Readonly<Record<string, string | QueryParameter>>;
   /** Default: the schema of the route's `BodyPipe`. */
   readonly body?: PayloadType;
   /** The type of a successful response's body, without Prometheus's `{status, data}` envelope. Default: no body. */
@@ -31,7 +37,7 @@ export interface Operation {
   readonly textType?: string;
   /** For a response of server-sent events: their order, and the types of their data. */
   readonly events?: { readonly description: string; readonly types: readonly PayloadType[] };
-  /** What each error status means, apart from the usual 400 and 503. */
+  /** What each error status means, apart from the usual 400, 401, 403, and 503. */
   readonly errors?: Readonly<Record<number, string>>;
   /** Whether errors may be Prometheus-style JSON with an `error` field, instead of plain text. */
   readonly hasJsonErrors?: true;

@@ -1,7 +1,7 @@
 import { Controller, Get, Query } from '@nestjs/common';
 import type { AuditEntries } from '@tocsin/api/access';
 import { type Parsed, QueryPipe } from '@tocsin/http/requests/request.pipe';
-import { parameter, textParameter, timeParameter } from '@tocsin/http/requests/request.schema';
+import { countParameter, textParameter, timeParameter } from '@tocsin/http/requests/request.schema';
 import { Requires } from '@tocsin/http/server/access/access.decorator';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import * as z from 'zod';
@@ -10,15 +10,15 @@ import { AuditService } from './audit.service';
 const MAX_ENTRIES = 1_000;
 
 /** A form sends an empty value for a field that wasn't filled in. */
-const optionalTime = z.preprocess((value) => (value === '' ? undefined : value), timeParameter);
+const optionalTime = z
+  .preprocess((value) => (value === '' ? undefined : value), timeParameter)
+  .meta({ format: 'date-time' });
 
 const auditQuery = z.strictObject({
   login: textParameter.describe('Only the changes of this login.'),
   from: optionalTime.describe('Start of the period, RFC 3339.'),
   to: optionalTime.describe('End of the period, RFC 3339.'),
-  limit: parameter(`a number from 1 to ${MAX_ENTRIES}`, (text) =>
-    /^[1-9]\d{0,3}$/.test(text) && Number(text) <= MAX_ENTRIES ? Number(text) : null,
-  ).describe(`The maximum number of entries. Default, and at most: ${MAX_ENTRIES}.`),
+  limit: countParameter(MAX_ENTRIES, MAX_ENTRIES).describe('The maximum number of entries.'),
 });
 
 /** `GET /api/tocsin/v1/audit`: who changed what. */
@@ -31,6 +31,6 @@ export class AuditController {
   @Operation({ id: 'listAuditEntries', summary: 'Lists who changed what, newest first', response: 'AuditEntries' })
   list(@Query(new QueryPipe(auditQuery)) query: Parsed<typeof auditQuery>): Promise<AuditEntries> {
     const { login, from, to, limit } = query;
-    return this.audit.list({ login: login || null, fromMs: from, toMs: to, limit: limit ?? MAX_ENTRIES });
+    return this.audit.list({ login: login || null, fromMs: from, toMs: to, limit });
   }
 }

@@ -30,6 +30,11 @@ describe('the OpenAPI document', () => {
     expect(documented.sort()).toEqual(declared.sort());
   });
 
+  it('has 401 and 403 for every route', () => {
+    const operations = Object.values(document.paths).flatMap((methods) => Object.values(methods));
+    for (const operation of operations) expect(operation).toMatchObject({ responses: { 401: {}, 403: {} } });
+  });
+
   it('uses each of its models and no others', () => {
     const used = [...JSON.stringify(document).matchAll(/"#\/components\/schemas\/(\w+)"/g)].map(([, name]) => name);
     expect([...new Set(used)].sort()).toEqual(Object.keys(document.components.schemas).sort());

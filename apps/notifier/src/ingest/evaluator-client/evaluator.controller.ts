@@ -8,7 +8,11 @@ import type { FastifyReply } from 'fastify';
 import { DatasourceClient } from './datasource.client';
 import { EvaluatorClient } from './evaluator.client';
 
-const SERIES_QUERY = { 'match[]': 'A series selector.', start: 'Start of the period.', end: 'End of the period.' };
+const SERIES_QUERY = {
+  'match[]': { type: 'array', items: { type: 'string' }, description: 'A series selector.' },
+  start: 'Start of the period.',
+  end: 'End of the period.',
+} as const;
 const STRINGS = { type: 'array', items: { type: 'string' } };
 
 /** Describes a route that forwards to `/api/v1/PATH` of the evaluator. */
@@ -50,7 +54,10 @@ export class EvaluatorController {
   @ForwardedOperation('rules', {
     id: 'listRules',
     response: 'Rules',
-    query: { type: '`alert` or `record`.', exclude_alerts: '`true` leaves out the alerts.' },
+    query: {
+      type: { type: 'string', enum: ['alert', 'record'], description: 'Only rules of this type.' },
+      exclude_alerts: { type: 'boolean', description: 'Whether to leave out the alerts.' },
+    },
   })
   rules(@Res() reply: FastifyReply): Promise<void> {
     return this.forwardQuery('rules', reply);
@@ -128,7 +135,9 @@ export class EvaluatorController {
   @ForwardedOperation('targets', {
     id: 'listTargets',
     response: 'Targets',
-    query: { state: '`active`, `dropped` or `any`.' },
+    query: {
+      state: { type: 'string', enum: ['active', 'dropped', 'any'], description: 'Only targets in this state.' },
+    },
   })
   listTargets(@Res() reply: FastifyReply): Promise<void> {
     return this.forwardQuery('targets', reply);
