@@ -10,6 +10,7 @@ export interface ApiRequest {
   readonly method?: 'GET' | 'POST' | 'DELETE';
   /** Sent as JSON. */
   readonly body?: unknown;
+  readonly headers?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal;
 }
 
@@ -35,7 +36,7 @@ const RESPONSE_TIMEOUT_MS = 65_000;
  */
 export async function request<Result>(
   path: string,
-  { method = 'GET', body, signal }: ApiRequest = {},
+  { method = 'GET', body, headers, signal }: ApiRequest = {},
 ): Promise<Result> {
   let response: Response;
   let text: string;
@@ -50,6 +51,7 @@ export async function request<Result>(
       redirect: 'manual',
       // The custom header protects against CSRF: other origins can't send it, so the notifier rejects their writes.
       headers: {
+        ...headers,
         accept: 'application/json',
         'x-tocsin-page': '1',
         ...(body !== undefined && { 'content-type': 'application/json' }),
@@ -84,7 +86,12 @@ export function setTimeoutListener(listener: typeof handleRequestTimeout): void 
 }
 
 /** Sends a write request like `request`, but throws a `NoResponseError` after 20 seconds without a response. */
-export async function requestChange<Result>(path: string, method: 'POST' | 'DELETE', body?: unknown): Promise<Result> {
+export async function requestChange<Result>(
+  path: string,
+  method: 'POST' | 'DELETE',
+  body?: unknown,
+  headers: ApiRequest['headers'] = {},
+): Promise<Result> {
   const abort = new AbortController();
   const reason = new NoResponseError('No response within 20 s. It may have succeeded, so check before you retry.');
   const sentAtMs = Date.now();
@@ -93,7 +100,7 @@ export async function requestChange<Result>(path: string, method: 'POST' | 'DELE
     handleRequestTimeout(sentAtMs);
   }, CHANGE_TIMEOUT_MS);
   try {
-    return await request<Result>(path, { method, body, signal: abort.signal });
+    return await request<Result>(path, { method, body, headers, signal: abort.signal });
   } finally {
     clearTimeout(timeout);
   }

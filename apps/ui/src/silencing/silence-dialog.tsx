@@ -51,7 +51,14 @@ export function SilenceDialog({ request, onClose }: { request: SilenceProposal; 
     const author = createdBy.trim();
     if (author === '') return setFailure(NAME_MISSING);
     const silence = async (): Promise<void> => {
-      const id = await silenceNow({ matchers: selected, lasts, createdBy: author, comment: comment.trim(), nowMs });
+      const id = await silenceNow({
+        matchers: selected,
+        lasts,
+        choice: period,
+        createdBy: author,
+        comment: comment.trim(),
+        nowMs,
+      });
       const alertname = selected.find(({ name, op }) => name === 'alertname' && op === '=')?.value;
       const name = alertname === undefined ? '' : `${alertname}: `;
       onClose();

@@ -5,6 +5,7 @@ import {
   type Silence,
   UNTIL_RESOLVED,
 } from '@tocsin/api/silences';
+import { MINUTE_MS } from '@tocsin/common/time/units';
 import { matcherToApi, type PlainMatcher } from '@tocsin/labels/matchers/api-matcher';
 import { getErrorMessage, mapConcurrently, requestChange } from '../api/request.client';
 import { rememberUserName, getUserName } from '../browser/local-storage.client';
@@ -20,33 +21,67 @@ function changedBy(): string {
 export interface QuickSilence {
   readonly matchers: readonly PlainMatcher[];
   readonly lasts: { readonly ms: number } | 'until resolved';
+  /** The duration in the user's words, such as `until 09:00`. */
+  readonly choice: string;
   readonly createdBy: string;
   readonly comment: string;
   readonly nowMs: number;
 }
 
 /** Creates a silence that starts now. Returns its ID. */
-export async function silenceNow({ matchers, lasts, createdBy, comment, nowMs }: QuickSilence): Promise<string> {
+export async function silenceNow({
+  matchers,
+  lasts,
+  choice,
+  createdBy,
+  comment,
+  nowMs,
+}: QuickSilence): Promise<string> {
   rememberUserName(createdBy);
   const isOpenEnded = lasts === 'until resolved';
-  return saveSilence({
+  const silence = {
     matchers: matchers.map(matcherToApi),
     startsAt: toIsoTime(nowMs),
     endsAt: toIsoTime(nowMs + (isOpenEnded ? MAX_UNTIL_RESOLVED_MS : lasts.ms)),
     createdBy,
     comment,
     ...(isOpenEnded && { annotations: UNTIL_RESOLVED }),
-  });
+  };
+  return saveSilence(silence, [matchers, choice, createdBy, comment]);
 }
 
-/** Creates or updates a silence and returns its ID, which is new if an active silence's matchers or start changed. */
-export async function saveSilence(body: PostableSilence): Promise<string> {
-  const { silenceID } = await requestChange<SavedSilence>(`v2/silences${changedBy()}`, 'POST', body);
+/** For how long sending the same input again counts as a retry. Later, the user expects a silence with new times. */
+const RETRY_WINDOW_MS = 5 * MINUTE_MS;
+
+/** The latest request to create a silence, until it succeeds. If only its response was lost, the silence exists. */
+let unconfirmed: { readonly input: string; readonly key: string; readonly sentAtMs: number } | null = null;
+
+/**
+ * Creates or updates a silence and returns its ID, which is new if an active silence's matchers or start changed.
+ *
+ * `input` is what the user has entered, which unlike `body` doesn't depend on the current time. If the user sends it
+ * again after a failure, the notifier creates no second silence.
+ */
+export async function saveSilence(body: PostableSilence, input: unknown = body): Promise<string> {
+  const headers = body.id === undefined ? { 'idempotency-key': chooseKey(JSON.stringify(input)) } : {};
+  const { silenceID } = await requestChange<SavedSilence>(`v2/silences${changedBy()}`, 'POST', body, headers);
+  unconfirmed = null;
   return silenceID;
+}
+
+function chooseKey(input: string): string {
+  const nowMs = Date.now();
+  if (unconfirmed?.input !== input || nowMs - unconfirmed.sentAtMs > RETRY_WINDOW_MS) {
+    // Browsers have no `crypto.randomUUID` on plain HTTP.
+    unconfirmed = { input, key: crypto.getRandomValues(new Uint32Array(4)).join('-'), sentAtMs: nowMs };
+  }
+  return unconfirmed.key;
 }
 
 export async function expireSilence({ id }: Pick<Silence, 'id'>): Promise<void> {
   await requestChange(`v2/silence/${id}${changedBy()}`, 'DELETE');
+  // This may have been the unconfirmed silence, which a retry wouldn't bring back.
+  unconfirmed = null;
 }
 
 /** Moves the end of a silence later by `byMs`. */

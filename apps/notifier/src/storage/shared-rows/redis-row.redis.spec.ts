@@ -7,6 +7,7 @@ import { openRows } from '../../app/storage-modes/state-ports';
 import { anAcknowledgement } from '../../on-call/testing/an-acknowledgement';
 import type { SilenceStore, SilenceWrite } from '../../suppression/silences/silence-store';
 import { aSilence } from '../../suppression/silences/testing/a-silence';
+import { aSilencesService } from '../../suppression/silences/testing/a-silences-service';
 import { RedisAlertStore } from '../alerts/redis-alert.store';
 import { describeSharedTables } from './row-store.contract';
 import { NOTES } from './testing/notes';
@@ -126,5 +127,18 @@ describe('RedisRowStore', () => {
     expect(a.acknowledgements.get('g')).toBeUndefined();
     expect(await acknowledge(0, 'second')).toBe('written');
     expect((await open('b')).acknowledgements.get('g')).toMatchObject({ acknowledgements: [{ note: 'second' }] });
+  });
+});
+
+describe('two notifiers that get the same idempotency key', () => {
+  it('create one silence at the same moment, and each sees that the other has expired it', async () => {
+    const a = aSilencesService(clock, { store: (await open('a')).silences }, { maxSilences: 1 });
+    const b = aSilencesService(clock, { store: (await open('b')).silences }, { maxSilences: 1 });
+    const draft = aSilence({ id: '', startsAtMs: clock.nowMs(), endsAtMs: clock.nowMs() + 60_000 });
+    const create = (service: typeof a) => service.createOnce('keyed', draft, () => undefined);
+    const results = await Promise.all([a, b, a, b].map(create));
+    expect(results.map(({ kind }) => kind).sort()).toEqual(['exists', 'exists', 'exists', 'stored']);
+    await a.expire('keyed');
+    expect(await create(b)).toMatchObject({ kind: 'exists', silence: { endsAtMs: clock.nowMs() } });
   });
 });

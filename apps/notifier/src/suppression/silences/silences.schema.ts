@@ -14,16 +14,23 @@ import type { SilenceFilter, SilenceMatcher } from './silence';
  * Parses the body of `POST /api/v2/silences`. Source: Alertmanager's API, also for error messages and codes, and for
  * which of several errors is thrown.
  */
-export function parsePostedSilence(body: JsonBody | undefined, nowMs: number): SilenceDraft {
+export function parsePostedSilence(body: JsonBody | undefined): SilenceDraft {
   const value = readPostedJson('silence', body) ?? {};
   if (!isRecord(value))
     throw createWrongTypeError('silence', value, 'value of type struct { ID string "json:\\"id,omitempty\\"" }');
-  const draft = readDraft(value);
-  // Alertmanager checks the times before the rest of the silence.
+  return readDraft(value);
+}
+
+/** Throws a 400 error unless the silence ends after its start and in the future. Source: Alertmanager's API. */
+export function checkPostedTimes(draft: SilenceDraft, nowMs: number): void {
   if (draft.startsAtMs >= draft.endsAtMs)
     throw badRequest('Failed to create silence: start time must be before end time');
   if (draft.endsAtMs < nowMs) throw badRequest("Failed to create silence: end time can't be in the past");
-  return draft;
+}
+
+/** Returns the key in an `Idempotency-Key` header, without the optional quotes. Null if it is absent or empty. */
+export function parseIdempotencyKey(header = ''): string | null {
+  return header.replace(/^"(.*)"$/, '$1') || null;
 }
 
 /** Validates the body in Alertmanager's order: the ID's type, the times, all other types, and then required fields. */

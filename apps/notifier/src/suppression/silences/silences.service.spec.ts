@@ -184,6 +184,20 @@ describe('SilencesService', () => {
     expect(await service.expire('id1')).toBe('not-found');
   });
 
+  it('confirms the retry of a creation only when the silence is on disk', async () => {
+    let isDiskFull = true;
+    const { service, draft } = setUp({}, (write) => async (writes) => {
+      const result = await write(writes);
+      if (isDiskFull) throw new Error('the disk is full');
+      return result;
+    });
+    const create = () => service.createOnce('keyed', draft(), () => undefined);
+    await expect(create()).rejects.toThrow('the disk is full');
+    await expect(create()).rejects.toThrow('the disk is full');
+    isDiskFull = false;
+    expect(await create()).toMatchObject({ kind: 'exists', silence: { id: 'keyed' } });
+  });
+
   it('fails after repeated conflicts', async () => {
     const { service, draft } = setUp({}, () => async () => 'conflict');
     await expect(service.set(draft())).rejects.toThrow('changed by other notifiers');

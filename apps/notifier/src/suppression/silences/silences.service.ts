@@ -35,6 +35,12 @@ type NotStored =
 type SetSilenceResult = { kind: 'stored'; id: string } | NotStored;
 /** The result of saving several silences. `ids` are in the order in which the silences were passed to `setAll`. */
 type SetSilencesResult = { kind: 'stored'; ids: readonly string[] } | NotStored;
+type CreateOnceResult = SetSilenceResult | { kind: 'exists'; silence: Silence };
+
+interface PlannedChange extends SeriesPlan {
+  /** The silence that the plan updates or replaces. Null if there is none. */
+  readonly known: StoredSilence | null;
+}
 
 /** Creates, updates, expires, and finds silences. Source: Alertmanager `silence.Silences`. */
 @Injectable()
@@ -87,32 +93,30 @@ export class SilencesService {
     return retryConflicts<SetSilencesResult>(`silence ${drafts.map(({ id }) => id).join(', ')}`, async () => {
       const nowMs = this.clock.nowMs();
       if (drafts.some(({ id }) => this.isHandoffDue(id, nowMs))) return this.handOff();
-      const plans: SilencePlan[] = [];
-      const following: Silence[] = [];
-      const writes: SilenceWrite[] = [];
-      for (const sent of drafts) {
-        const draft = this.withoutRepetition(sent, nowMs);
-        const known = this.store.get(draft.id) ?? null;
-        const planned = this.plan(draft, known, nowMs, by);
-        if ('kind' in planned) return planned;
-        plans.push(planned.plan);
-        following.push(...planned.following);
-        writes.push(...toWrites(planned.plan, known), ...planned.following.map(toNewRow));
+      const changes: PlannedChange[] = [];
+      for (const draft of drafts) {
+        const change = this.plan(this.withoutRepetition(draft, nowMs), nowMs, { by });
+        if ('kind' in change) return change;
+        changes.push(change);
       }
-      const { maxSilences } = this.options;
-      const maxCount = maxSilences === null ? undefined : maxSilences + following.length;
-      const result = await this.store.write(writes, maxCount).catch(keepErrorIfApplied);
-      if (result === 'limit') return { kind: 'refused', message: this.tooManyText() };
-      if (result === 'conflict') return 'conflict';
-      for (const plan of plans) this.report.stored(plan, nowMs);
-      for (const silence of following) this.report.stored({ kind: 'created', silence }, nowMs);
-      const ids = plans.map(({ silence }) => silence.id);
-      if (result !== 'written') {
-        for (const { kind, silence } of plans) if (kind !== 'updated') this.notConfirmed.add(silence.id);
-        throw result;
-      }
-      for (const id of ids) this.notConfirmed.delete(id);
-      return { kind: 'stored', ids };
+      return this.write(changes, nowMs);
+    });
+  }
+
+  /**
+   * Creates a silence with this ID, unless any notifier already has. Either way, it resolves once the silence is
+   * durable. `checkNew` runs only if the silence doesn't exist, and throws to prevent its creation.
+   */
+  createOnce(id: string, draft: SilenceDraft, checkNew: () => void): Promise<CreateOnceResult> {
+    return retryConflicts<CreateOnceResult>(`silence ${id}`, async () => {
+      const known = this.store.get(id);
+      if (known !== undefined) return this.confirm(known);
+      checkNew();
+      const nowMs = this.clock.nowMs();
+      const change = this.plan(draft, nowMs, { newId: id });
+      if ('kind' in change) return change;
+      const result = await this.write([change], nowMs);
+      return result !== 'conflict' && result.kind === 'stored' ? { kind: 'stored', id } : result;
     });
   }
 
@@ -135,6 +139,35 @@ export class SilencesService {
       if (result instanceof Error) throw result;
       return 'expired';
     });
+  }
+
+  /** Stores and reports the changes, all or none. Throws if they are in effect but not durable. */
+  private async write(changes: readonly PlannedChange[], nowMs: number): Promise<SetSilencesResult | 'conflict'> {
+    const plans = changes.map(({ plan }) => plan);
+    const following = changes.flatMap((change) => change.following);
+    const writes = [...changes.flatMap(({ plan, known }) => toWrites(plan, known)), ...following.map(toNewRow)];
+    const { maxSilences } = this.options;
+    const maxCount = maxSilences === null ? undefined : maxSilences + following.length;
+    const result = await this.store.write(writes, maxCount).catch(keepErrorIfApplied);
+    if (result === 'limit') return { kind: 'refused', message: this.tooManyText() };
+    if (result === 'conflict') return 'conflict';
+    for (const plan of plans) this.report.stored(plan, nowMs);
+    for (const silence of following) this.report.stored({ kind: 'created', silence }, nowMs);
+    const ids = plans.map(({ silence }) => silence.id);
+    if (result !== 'written') {
+      for (const { kind, silence } of plans) if (kind !== 'updated') this.notConfirmed.add(silence.id);
+      throw result;
+    }
+    for (const id of ids) this.notConfirmed.delete(id);
+    return { kind: 'stored', ids };
+  }
+
+  /** Writes a silence again as it is, because the copy in memory may be outdated or may not have reached the disk. */
+  private async confirm({ version, ...silence }: StoredSilence): Promise<CreateOnceResult | 'conflict'> {
+    const result = await this.store.write([{ kind: 'store', expectedVersion: version, row: silence }]);
+    if (result === 'conflict') return 'conflict';
+    this.notConfirmed.delete(silence.id);
+    return { kind: 'exists', silence };
   }
 
   /** Returns whether an occurrence has begun, but still has the schedule. Changing it now would change its series. */
@@ -165,20 +198,20 @@ export class SilencesService {
 
   private plan(
     draft: SilenceDraft,
-    known: StoredSilence | null,
     nowMs: number,
-    by: string | undefined,
-  ): SeriesPlan | NotStored {
+    { by, newId }: { by?: string | undefined; newId?: string },
+  ): PlannedChange | NotStored {
+    const known = this.store.get(draft.id) ?? null;
     const dated = draft.startsAtMs === GO_ZERO_TIME_MS ? { ...draft, startsAtMs: nowMs } : draft;
     const reason = validateSilence(dated, getLabelNameMode(this.options));
     if (reason !== null) return { kind: 'refused', message: reason };
     if (known === null && draft.id !== '') return { kind: 'not-found' };
     const edit = known === null ? ({ ok: true, draft: dated } as const) : toSeriesEdit(dated, known, this.store);
     if (!edit.ok) return { kind: 'refused', message: edit.message };
-    const plan = planSilence(edit.draft, known, this.ids.next(), nowMs, by);
+    const plan = planSilence(edit.draft, known, newId ?? this.ids.next(), nowMs, by);
     const problem = validateSchedule(edit.draft, nowMs) ?? this.exceededLimit(plan);
     if (problem !== null) return { kind: 'refused', message: problem };
-    return planFirstHandoff(plan, dated.endsAtMs - dated.startsAtMs, this.store);
+    return { ...planFirstHandoff(plan, dated.endsAtMs - dated.startsAtMs, this.store), known };
   }
 
   /** Returns the error for an exceeded limit, or null. The store checks the number of silences again when it writes. */

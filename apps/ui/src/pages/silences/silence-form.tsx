@@ -95,7 +95,8 @@ export function SilenceForm({ createDraft }: { createDraft: () => Draft }) {
     setSubmitted(true);
     if (problem !== null) return;
     const save = async (): Promise<void> => {
-      const id = await saveSilence(series?.ok ? toPostableSeries(draft, series) : toPostableSilence(draft, nowMs));
+      const silence = series?.ok ? toPostableSeries(draft, series) : toPostableSilence(draft, nowMs);
+      const id = await saveSilence(silence, draft);
       // Remember the name only for a new silence, because someone else may have created the one being edited.
       if (draft.id === null) rememberUserName(draft.createdBy.trim());
       writeStored(key, null);
