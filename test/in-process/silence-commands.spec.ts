@@ -1,8 +1,11 @@
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
+import { createServer, request } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import type { Silence } from '@tocsin/api/silences';
 import { tocsin } from '@tocsin/cli/testing/fake-server';
 import { machineClock } from '@tocsin/common/time/clock';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Started } from '../support/started';
 import { TempDirectory } from '../support/temp-directory';
 import { waitFor } from '../support/wait-for';
@@ -166,6 +169,23 @@ describe('tocsin silence run', () => {
     const args = ['job=a', '--comment=deploy', '--notifier.url=http://127.0.0.1:1', '--', 'sh', '-c', 'kill -TERM $$'];
     const warning = expect.stringContaining('warning: running the command without a silence');
     expect(await tocsin('silence', 'run', ...args)).toMatchObject({ code: 143, err: warning });
+  });
+
+  it('ends a silence whose creation got no response', async () => {
+    let count = 0;
+    const proxy = createServer((incoming, outgoing) => {
+      const { method, headers } = incoming;
+      const forwarded = request(url + incoming.url, { method, headers }, (response) =>
+        response.pipe(outgoing.writeHead(++count === 1 ? 504 : response.statusCode!)),
+      );
+      incoming.pipe(forwarded);
+    });
+    await once(proxy.listen(0, '127.0.0.1'), 'listening');
+    onTestFinished(() => void proxy.close());
+    const proxyFlag = `--notifier.url=http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+    const { err } = await tocsin('silence', 'run', 'job=lost', '--comment=deploy', proxyFlag, '--', 'false');
+    expect(err).toContain('504');
+    expect(await listLive('lost')).toEqual([]);
   });
 
   it('does not run the command if the server rejects the silence', async () => {

@@ -37,7 +37,10 @@ describe('callApi', () => {
   });
 
   it.each([
-    ['', 'requires authentication (401); add credentials to --evaluator.url or use --http.config.file'],
+    [
+      '',
+      'requires authentication (401); set TOCSIN_TOKEN, add credentials to --evaluator.url, or use --http.config.file',
+    ],
     ['me:wrong@', 'rejected the credentials (401); check the user and password in --evaluator.url'],
     ['me:a/b@', 'the password in the URL contains /, ?, or #; percent-encode it or use --http.config.file'],
   ])('says how to fix the credentials %j', async (credentials, message) => {

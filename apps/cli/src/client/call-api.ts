@@ -3,7 +3,7 @@ import type { Readable } from 'node:stream';
 import { extractErrorMessage, parseJson } from '@tocsin/common/json';
 import { describeError } from '@tocsin/common/log/log';
 import { machineClock } from '@tocsin/common/time/clock';
-import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import type { HttpClient, HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { DEFAULT_HTTP_CONFIG, type HttpConfig, NO_PROXY_CONFIG } from '@tocsin/http/client/http-config';
 import { getUrlBasicCredentials } from '@tocsin/http/client/http-credentials.client';
 import {
@@ -17,6 +17,7 @@ import {
 import { UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
 import { VERSION } from '../command-line/version';
+import { readToken, type Token } from './read-token';
 
 /** The options for all HTTP clients that CLI commands create. */
 export const HTTP_OPTIONS: HttpClientOptions = {
@@ -35,6 +36,8 @@ interface CliRequest {
   readonly path: string;
   /** Sent as JSON. */
   readonly body?: unknown;
+  /** Additional headers, with lowercase names. */
+  readonly headers?: Readonly<Record<string, string>>;
 }
 
 /** The connection settings for a request by `callApi`. */
@@ -42,6 +45,8 @@ export interface CallOptions {
   readonly timeoutMs: number;
   /** The path of a file with an `http_config`. Empty if there is none. */
   readonly httpConfigFile: string;
+  /** Sent unless the URL or the `http_config` has credentials. */
+  readonly token?: Token | null;
   /** The flag that gave the URL, without dashes, for error messages. */
   readonly urlFlag: string;
 }
@@ -100,11 +105,11 @@ export class ResponseError extends UsageError {
 
 /** Sends a request and returns the response body. Throws a `UsageError` with the server's message unless it is 2xx. */
 export async function callApi(baseUrl: string, call: CliRequest, options: CallOptions): Promise<string> {
-  const { url, headers } = toTarget(baseUrl, call.path, options.httpConfigFile);
-  const client = await openClient(options.httpConfigFile);
+  const connection = await connect(baseUrl, call.path, options);
+  const { client, url, headers } = connection;
   const hasBody = call.body !== undefined;
   const response = await client.request(call.method ?? 'GET', url.href, {
-    headers: { ...headers, ...(hasBody && { 'content-type': 'application/json' }) },
+    headers: { ...headers, ...call.headers, ...(hasBody && { 'content-type': 'application/json' }) },
     ...(hasBody && { body: JSON.stringify(call.body) }),
     timeoutMs: options.timeoutMs,
     maxBodyBytes: MAX_RESPONSE_BYTES,
@@ -112,7 +117,7 @@ export async function callApi(baseUrl: string, call: CliRequest, options: CallOp
   });
   await client.close();
   if (response.kind === 'response' && isSuccess(response.status) && !isHtml(response)) return response.body;
-  throw toUsageError(response, url, headers, options);
+  throw toUsageError(response, connection, options);
 }
 
 /**
@@ -121,16 +126,16 @@ export async function callApi(baseUrl: string, call: CliRequest, options: CallOp
  */
 export async function downloadFromServer<Result>(
   flags: FlagValues,
-  call: Omit<CliRequest, 'body'>,
+  call: Omit<CliRequest, 'body' | 'headers'>,
   urlFlag: string,
   read: (body: Readable) => Promise<Result>,
 ): Promise<Result> {
   const options = toCallOptions(flags, urlFlag);
-  const { url, headers } = toTarget(flags.text(urlFlag), call.path, options.httpConfigFile);
-  const client = await openClient(options.httpConfigFile);
+  const connection = await connect(flags.text(urlFlag), call.path, options);
+  const { client, url, headers } = connection;
   try {
     const response = await client.stream(call.method ?? 'GET', url.href, { headers, timeoutMs: options.timeoutMs });
-    if (response.kind !== 'stream') throw toUsageError(response, url, headers, options);
+    if (response.kind !== 'stream') throw toUsageError(response, connection, options);
     return await read(response.body).finally(() => response.body.destroy());
   } finally {
     await client.close();
@@ -138,7 +143,36 @@ export async function downloadFromServer<Result>(
 }
 
 function toCallOptions(flags: FlagValues, urlFlag: string): CallOptions {
-  return { timeoutMs: flags.durationMs('timeout'), httpConfigFile: flags.text('http.config.file'), urlFlag };
+  return {
+    timeoutMs: flags.durationMs('timeout'),
+    httpConfigFile: flags.text('http.config.file'),
+    token: readToken(flags),
+    urlFlag,
+  };
+}
+
+/** A client, and the address and credentials of its request. */
+interface Connection {
+  readonly client: HttpClient;
+  readonly url: URL;
+  readonly headers: Record<string, string>;
+  /** Where the user has given the credentials, such as `the token in TOCSIN_TOKEN`. Null if there are none. */
+  readonly credentials: string | null;
+}
+
+/** Creates a client, and chooses its credentials. Throws a `UsageError` if the URL or the `http_config` is invalid. */
+async function connect(baseUrl: string, path: string, options: CallOptions): Promise<Connection> {
+  const { httpConfigFile, token, urlFlag } = options;
+  const { url, headers } = toTarget(baseUrl, path, httpConfigFile);
+  const config = await loadClientConfig(httpConfigFile);
+  const connection = { client: await createClient(config, httpConfigFile), url, headers };
+  if ('authorization' in headers) return { ...connection, credentials: `the user and password in --${urlFlag}` };
+  if (config.basicAuth ?? config.authorization ?? config.oauth2) {
+    return { ...connection, credentials: `--http.config.file ${httpConfigFile}` };
+  }
+  if (!token) return { ...connection, credentials: null };
+  const authorization = `Bearer ${token.value}`;
+  return { ...connection, headers: { authorization }, credentials: `the token in ${token.source}` };
 }
 
 /** Returns the URL of a request, and a header with the credentials from `baseUrl`. Throws a `UsageError` if it is invalid. */
@@ -153,36 +187,35 @@ export function toTarget(baseUrl: string, pathAndQuery: string, httpConfigFile: 
   return { url, headers };
 }
 
-function toUsageError(
-  response: HttpResult,
-  url: URL,
-  headers: Record<string, string>,
-  options: CallOptions,
-): UsageError {
+function toUsageError(response: HttpResult, { url, credentials }: Connection, options: CallOptions): UsageError {
   if (response.kind === 'error') {
     const check = `check that Tocsin is running at this address, or set --${options.urlFlag}`;
     return new UnreachableError(`cannot reach ${url.origin}: ${response.message}; ${check}`);
   }
-  if (response.status === 401) return new UsageError(describeUnauthorized(url, 'authorization' in headers, options));
+  if (response.status === 401) return new UsageError(describeUnauthorized(url, credentials, options));
   const waitMs = response.status === 429 ? retryAfter(response, machineClock.nowMs()) : null;
   const advice = waitMs === null ? '' : `; try again in ${Math.ceil(waitMs / 1000)} s`;
   const message = `${url.origin}: ${statusText(response)}: ${describeProblem(response, url)}${advice}`;
   return new ResponseError(message, response.status);
 }
 
-function describeUnauthorized({ origin }: URL, hasUserInUrl: boolean, options: CallOptions): string {
-  const { httpConfigFile, urlFlag } = options;
-  if (hasUserInUrl) return `${origin} rejected the credentials (401); check the user and password in --${urlFlag}`;
-  if (httpConfigFile !== '')
-    return `${origin} requires authentication (401); check the credentials in --http.config.file ${httpConfigFile}`;
-  return `${origin} requires authentication (401); add credentials to --${urlFlag} or use --http.config.file`;
+function describeUnauthorized({ origin }: URL, credentials: string | null, { urlFlag }: CallOptions): string {
+  if (credentials !== null) return `${origin} rejected the credentials (401); check ${credentials}`;
+  return `${origin} requires authentication (401); set TOCSIN_TOKEN, add credentials to --${urlFlag}, or use --http.config.file`;
 }
 
 /** Creates an HTTP client with the settings in `--http.config.file`, or with the defaults if `file` is empty. */
-export async function openClient(file: string) {
+export async function openClient(file: string): Promise<HttpClient> {
+  return createClient(await loadClientConfig(file), file);
+}
+
+async function loadClientConfig(file: string): Promise<HttpConfig> {
+  return file === '' ? DEFAULT_CLIENT_CONFIG : (await import('./load-http-config')).loadHttpConfig(file);
+}
+
+async function createClient(config: HttpConfig, file: string): Promise<HttpClient> {
   // Imported only if needed, so that other commands start faster.
   const { HttpClient } = await import('@tocsin/http/client/http-client.client');
-  const config = file === '' ? DEFAULT_CLIENT_CONFIG : (await import('./load-http-config')).loadHttpConfig(file);
   try {
     return new HttpClient(config, HTTP_OPTIONS);
   } catch (error) {

@@ -1,4 +1,4 @@
-import { duration, type Flag, text } from '../command-line/flag';
+import { duration, type Flag, secret, text } from '../command-line/flag';
 
 const httpConfigFile = text(
   'http.config.file',
@@ -6,9 +6,15 @@ const httpConfigFile = text(
   'File with an http_config for the connection, such as a CA certificate, credentials, or a proxy.',
 );
 
+const CREDENTIAL_FLAGS = [
+  secret('token', 'TOKEN', 'Token to log in with. Prefer TOCSIN_TOKEN, because other users can see a command line.'),
+  text('token-file', 'PATH', 'File whose first line is the token.'),
+  httpConfigFile,
+];
+
 /** Returns the flags that `callNotifier` reads. `url` is the help text of `--notifier.url`. */
 export function notifierFlags(url = 'URL of the notifier', timeoutDefault = '30s'): readonly Flag[] {
-  return [serverUrl('notifier.url', 'http://localhost:9093', url), httpConfigFile, timeout(timeoutDefault)];
+  return [serverUrl('notifier.url', 'http://localhost:9093', url), ...CREDENTIAL_FLAGS, timeout(timeoutDefault)];
 }
 
 /** The connection flags of commands that also work with a plain Alertmanager. */
@@ -17,7 +23,7 @@ export const ALERTMANAGER_FLAGS = notifierFlags('URL of the notifier or Alertman
 /** The flags that `callEvaluator` reads. */
 export const EVALUATOR_CLIENT_FLAGS: readonly Flag[] = [
   serverUrl('evaluator.url', 'http://localhost:8880', 'URL of the evaluator'),
-  httpConfigFile,
+  ...CREDENTIAL_FLAGS,
   timeout('30s'),
 ];
 

@@ -108,10 +108,15 @@ export const SILENCE_COMMANDS: readonly Command[] = [
   },
   {
     name: 'silence expire',
-    args: 'ID…',
+    args: '[ID… | MATCHER…]',
     summary: 'Expires silences.',
-    sections: singleSection(...ALERTMANAGER_FLAGS),
-    load: async () => (await import('./silences')).expireSilences,
+    details:
+      "Give IDs, or give --created-by to expire all of that author's silences that contain the matchers. It then prints their IDs, and succeeds even if there are none.",
+    sections: singleSection(
+      { ...text('created-by', 'TEXT', "Expire this author's active and pending silences."), isCommandLineOnly: true },
+      ...ALERTMANAGER_FLAGS,
+    ),
+    load: async () => (await import('./expire-silences')).expireSilences,
   },
   {
     name: 'silence import',

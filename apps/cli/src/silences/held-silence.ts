@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import type { Silence } from '@tocsin/api/silences';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { callNotifier, ResponseError, UnreachableError } from '../client/call-api';
@@ -16,6 +17,8 @@ import {
 export class HeldSilence {
   /** Null until the server has accepted the silence. */
   private id: string | null = null;
+  /** The request to create the silence, until it succeeds. If only its response was lost, the silence exists. */
+  private unconfirmed: { readonly key: string; readonly durationMs: number } | null = null;
   /** Whether someone else has expired the silence, after which it is never renewed. */
   private isReleased = false;
 
@@ -44,13 +47,19 @@ export class HeldSilence {
   }
 
   private async create(durationMs: number): Promise<void> {
+    const { key } = (this.unconfirmed ??= { key: randomUUID(), durationMs });
     const nowMs = Date.now();
     const silence = { ...this.content, ...formatPeriod(nowMs, nowMs + durationMs) };
-    this.id = await postSilence(this.flags, silence, this.console);
+    this.id = await postSilence(this.flags, silence, this.console, key);
+    this.unconfirmed = null;
   }
 
-  /** Returns the silence with any changes that people have made, or null unless it is active or pending. */
+  /**
+   * Returns the silence with any changes that people have made, or null unless it is active or pending. If its creation
+   * has failed, this retries the request first, to find out the ID.
+   */
   private async read(): Promise<Silence | null> {
+    if (this.unconfirmed !== null) await this.create(this.unconfirmed.durationMs);
     if (this.id === null || this.isReleased) return null;
     const silence = await callNotifier<Silence>(this.flags, { path: silencePath(this.id) }).catch((error: unknown) => {
       if (error instanceof ResponseError && error.status === 404) return null;

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { type PostableSilence, REPEAT, REPEAT_LOCATION, type SavedSilence, type Silence } from '@tocsin/api/silences';
 import { indexBy } from '@tocsin/common/collections';
 import { isRecord, parseJson } from '@tocsin/common/json';
@@ -56,16 +57,25 @@ export function parseSilenceContent(flags: FlagValues, args: readonly string[], 
 
 /** Runs `tocsin silence query`, which works like `amtool silence query`. */
 export const querySilences: RunCommand = async (flags, args, console) => {
-  const query = new URLSearchParams(
-    parseMatcherArguments(args).map((matcher): [string, string] => ['filter', formatMatcher(matcher)]),
-  );
-  for (const state of flags.isOn('expired') ? ['active', 'pending'] : ['expired']) query.set(state, 'false');
-  const silences = await callNotifier<Silence[]>(flags, { path: `/api/v2/silences?${query}` });
+  const silences = await fetchSilences(flags, args, flags.isOn('expired') ? ['active', 'pending'] : ['expired']);
   const nowMs = Date.now();
   const selected = silences.filter((silence) => isSelected(silence, flags, nowMs));
   console.out(formatSilences(flags, selected));
   return 0;
 };
+
+/** Returns the silences that contain the matchers in `args`. Some Alertmanager versions ignore `omittedStates`. */
+export function fetchSilences(
+  flags: FlagValues,
+  args: readonly string[],
+  omittedStates: readonly Silence['status']['state'][],
+): Promise<Silence[]> {
+  const query = new URLSearchParams(
+    parseMatcherArguments(args).map((matcher): [string, string] => ['filter', formatMatcher(matcher)]),
+  );
+  for (const state of omittedStates) query.set(state, 'false');
+  return callNotifier<Silence[]>(flags, { path: `/api/v2/silences?${query}` });
+}
 
 /**
  * Returns whether a silence passes the filter flags. Whether it has expired is checked here too, because some
@@ -108,10 +118,6 @@ function updatedSilence(silence: Silence, flags: FlagValues): Silence {
   };
 }
 
-/** Runs `tocsin silence expire`, which works like `amtool silence expire`. */
-export const expireSilences: RunCommand = (flags, ids, console) =>
-  forEachId(ids, console, (id) => expireSilence(flags, id));
-
 export async function expireSilence(flags: FlagValues, id: string): Promise<void> {
   await callServer(flags, { method: 'DELETE', path: `${silencePath(id)}${changedBy()}` });
 }
@@ -132,10 +138,20 @@ export function toPostableSilence(silence: Silence): PostableSilence {
   return postable;
 }
 
-/** Creates or updates a silence, and returns its ID. Updating an expired silence gives it a new ID. */
-export async function postSilence(flags: FlagValues, body: PostableSilence, console: Console): Promise<string> {
+/**
+ * Creates or updates a silence, and returns its ID. Updating an expired silence gives it a new ID.
+ *
+ * To retry a creation, pass the same `key` again. This function never retries, because Alertmanager ignores the key.
+ */
+export async function postSilence(
+  flags: FlagValues,
+  body: PostableSilence,
+  console: Console,
+  key: string = randomUUID(),
+): Promise<string> {
   const path = `/api/v2/silences${body.id === undefined ? '' : changedBy()}`;
-  const call = { method: 'POST', path, body } as const;
+  const headers = body.id === undefined ? { 'idempotency-key': key } : {};
+  const call = { method: 'POST', path, headers, body } as const;
   const { silenceID, warnings = [] } = await callNotifier<SavedSilence>(flags, call);
   for (const warning of warnings) console.err(`tocsin: warning: ${warning}\n`);
   return silenceID;
