@@ -38,6 +38,7 @@ export const SECTIONS: readonly Section[] = [
       webhooks: 'Receive webhooks',
       templates: 'Templates',
       silences: 'Silences',
+      'silence-api': 'Silences from scripts',
       'reducing-noise': 'Reducing noise',
       testing: 'Testing',
       'web-ui': 'Web UI',

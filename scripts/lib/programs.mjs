@@ -116,6 +116,13 @@ export const PROGRAMS = [
     usedBy: /^test\/processes\/system\/(cli|documented-commands|metrics-examples)\.spec\.ts/,
     isForLongTests: true,
   },
+  {
+    name: 'jq',
+    packages: ['jq'],
+    commands: ['jq'],
+    usedBy: /^test\/processes\/system\/(documented-commands|webhook-guide)\.spec\.ts/,
+    isForLongTests: true,
+  },
 ];
 
 /**

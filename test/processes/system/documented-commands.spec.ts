@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Reader, ROOT, startsServer } from '../../support/documentation/reader';
@@ -19,9 +18,6 @@ const NOT_RUN: Readonly<Record<string, RegExp>> = {
   'installs packages; python-client.spec.ts runs it': /^(pip install|openapi-python-client) /,
   'runs for ever; metrics-examples.spec.ts starts one': /^vmagent /,
 };
-
-/** Not all machines have these programs. Without one, the commands that name it are left out. */
-const notInstalled = ['ansible-playbook', 'jq', 'terraform'].filter((name) => spawnSync('which', [name]).status !== 0);
 
 /** `packages.spec.ts` runs its commands. */
 const NEEDS_PACKAGES = 'docs/install.md';
@@ -60,9 +56,7 @@ const otherPages = ['docs/', 'docs/reference/', 'docs/reference/receivers/']
   .flatMap((directory) => readdirSync(ROOT + directory).map((name) => directory + name))
   .filter((page) => page.endsWith('.md') && page !== NEEDS_PACKAGES && !TUTORIALS.includes(page));
 
-const canRun = (command: string) =>
-  !Object.values(NOT_RUN).some((pattern) => pattern.test(command)) &&
-  !notInstalled.some((name) => command.includes(name));
+const canRun = (command: string) => !Object.values(NOT_RUN).some((pattern) => pattern.test(command));
 
 function stepsToRun(page: string): Step[] {
   return parseSteps(readFileSync(ROOT + page, 'utf8')).filter((step) => step.kind !== 'command' || canRun(step.text));

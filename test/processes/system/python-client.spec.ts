@@ -1,8 +1,11 @@
 import { execFile } from 'node:child_process';
+import { hash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { ClockedNotifier } from '../../in-process/support/clocked-notifier';
 import { SignedRun } from '../../in-process/support/signed-run';
 import { listEndpoints, needsNoInput } from '../../support/openapi/endpoints';
 import { Started } from '../../support/started';
@@ -42,9 +45,10 @@ afterAll(() => started.stopAll());
 describe('a client that openapi-python-client generates', () => {
   let run: SignedRun;
   let directory: TempDirectory;
+  let pipeline = {};
 
   async function python(...args: string[]): Promise<string[]> {
-    const env = { ...process.env, PYTHONPATH: PACKAGES };
+    const env = { ...process.env, PYTHONPATH: PACKAGES, ...pipeline };
     const { stdout } = await promisify(execFile)('python3', args, { cwd: directory.path, env });
     return stdout.trim().split('\n');
   }
@@ -74,6 +78,27 @@ describe('a client that openapi-python-client generates', () => {
     const lines = await python('-c', CALL_OPERATIONS, `${run.notifier.url}/api/tocsin/v1`, ...ids);
     expect(lines).toEqual(ids.map((id) => `${id} 200 True`));
   });
+
+  it('creates and expires a silence as in the guide, and says why a wrong token fails', async () => {
+    const guide = readFileSync(new URL('../../../docs/silence-api.md', import.meta.url), 'utf8');
+    const tokens = [{ name: 'ci', sha256: hash('sha256', 'tocsin_ci') }];
+    const access = JSON.stringify({ tokens, roles: [{ token: 'ci', role: 'responder' }] });
+    const options = { accessFile: directory.write('access.yml', access) };
+    const notifier = await started.add(new ClockedNotifier(new FakeClock(Date.now()), options));
+    await notifier.start('route: { receiver: a }\nreceivers: [{ name: a }]');
+    const get = (path: string) =>
+      fetch(`${notifier.url}/api/v2/${path}`, { headers: { authorization: 'Bearer tocsin_ci' } });
+    directory.write('openapi.json', await (await get('openapi.json')).text());
+    const args = /^openapi-python-client (.*)/m.exec(guide)![1]!.split(' ');
+    await python('-m', 'openapi_python_client', ...args, '--config', 'generator.yml', '--fail-on-warning');
+    const deploy = (token: string) => {
+      pipeline = { TOCSIN_NOTIFIER_URL: notifier.url, TOCSIN_TOKEN: token };
+      return python('-c', /```python\n([^`]*)/.exec(guide)![1]!);
+    };
+    expect(await deploy('tocsin_ci')).toEqual(['Deploy here']);
+    expect(await (await get('silences')).json()).toMatchObject([{ login: 'ci', status: { state: 'expired' } }]);
+    await expect(deploy('wrong')).rejects.toMatchObject({ stderr: expect.stringMatching(/^Not silenced: (?!None)/) });
+  }, 300_000);
 
   it("lets the guide's program verify every message, drop duplicates, and close a ticket only for a recovery", async () => {
     const requests = run.peer.requests

@@ -24,6 +24,8 @@ export class Reader {
   /** What the first terminal runs. */
   serverCommand = '';
   private directory = this.home.file('tocsin');
+  /** The `export` commands so far, which each later shell repeats. */
+  private exports = '';
   private server: RunningProcess | null = null;
 
   private constructor(
@@ -68,12 +70,13 @@ export class Reader {
   /** Returns what the command prints, and throws if it fails. */
   async run(command: string): Promise<string> {
     const curl = 'curl() { command curl --fail --no-progress-meter "$@"; }';
-    const shell = await this.spawn(`${curl}\n${command}\npwd > ~/.folder`, {
+    const shell = await this.spawn(`${curl}\n${this.exports}${command}\npwd > ~/.folder`, {
       TOCSIN_NOTIFIER_URL: `http://${this.notifier}`,
       TOCSIN_EVALUATOR_URL: `http://${this.evaluator}`,
     });
     if ((await shell.exited).code !== 0) throw new Error(`${command}\nfailed:\n${shell.output}`);
     this.directory = readFileSync(this.home.file('.folder'), 'utf8').trim();
+    if (/^export [^&\n]*$/.test(command)) this.exports += `${command}\n`;
     return shell.output;
   }
 

@@ -78,8 +78,6 @@ export async function startSurroundings(started: Started): Promise<Surroundings>
     ['tocsin-1:6379', `127.0.0.1:${redis}`],
     [/tocsin-\d:26379/g, `127.0.0.1:${sentinel}`],
     ['redis-cli ', `redis-cli -e -p ${redis} -a PASSWORD `],
-    // Ansible would try each Python that it finds.
-    ['ansible-playbook ', 'ansible-playbook -e ansible_python_interpreter={{ansible_playbook_python}} '],
     // Only so that the test need not wait for minutes.
     [/^tocsin (status|shadow report)$/gm, 'tocsin $1 || [ $? = 4 ]'],
     ['_interval: 15s', '_interval: 2s'],
