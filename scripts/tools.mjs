@@ -34,7 +34,7 @@ await build({
   platform: 'node',
   target: 'node24',
   plugins: [externalPackages],
-  loader: { '.lua': 'text' },
+  loader: { '.lua': 'text', '.hbs': 'text' },
   sourcemap: 'inline',
   logLevel: 'warning',
 });

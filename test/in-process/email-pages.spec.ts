@@ -48,9 +48,9 @@ describe('a page by email', () => {
     'has a subject, the reason, the no-data note, and the link to acknowledge, with template_language: %s',
     async (language) => {
       const page = await fireAlert({ template_language: language });
-      expect(page.text).toMatch(/Acknowledge: http:\/\/tocsin\.test\/a\/.*You are on call for team\..*DiskFull/s);
+      expect(page.text).toMatch(/^DiskFull.*You are on call for team\..*Acknowledge: http:\/\/tocsin\.test\/a\//s);
       expect(page.html).toContain('http://tocsin.test/a/');
-      expect(page.subject).toMatch(/^\[FIRING:1\] +\(DiskFull db1\)/);
+      expect(page.subject).toBe('[Firing] DiskFull: db1');
       for (const part of [page.text, page.html]) expect(part).toContain('No data: db1 is down');
     },
   );

@@ -59,6 +59,7 @@ interface Fingerprinted {
 
 const COLOR = /"(?:color|themeColor)":"?([#\w]+)/;
 const TITLE = /\[(?:FIRING|RESOLVED|ACKNOWLEDGED|UNKNOWN)/;
+const STATE = /🔴|Acknowledged|Resolved(?=: Disk)|No data/;
 const BEGINNING = /Alerts Firing|Alerts Resolved|Acknowledged by bob|Unknown\./;
 
 /** What to look for in the requests of each row of the table. */
@@ -77,10 +78,10 @@ const SIGNS: Readonly<Record<string, readonly RegExp[]>> = {
   rocketchat: [COLOR],
   webex: [BEGINNING],
   wechat: [BEGINNING],
-  dingtalk: [TITLE, /carol/],
+  dingtalk: [STATE, /carol/],
   feishu: [/"template":"(\w+)/, /carol/],
-  wecom: [TITLE, /carol/],
-  googlechat: [TITLE, /carol/],
+  wecom: [STATE, /carol/],
+  googlechat: [STATE, /carol/],
   telegram: [/sendMessage/, /"disable_(notification)"/, /"(reply)_parameters"/],
   pushover: [/cancel/, /priority=(-?\d)/, /siren/],
   ntfy: [/"priority":(\d)/, /"tags":\["(\w+)/],
@@ -150,10 +151,10 @@ describe('what arrives at each service', () => {
         "rocketchat: red | red | #439fe0 | red | green | #808080",
         "webex: Alerts Firing | Alerts Firing | Acknowledged by bob | Alerts Firing | Alerts Resolved | Unknown.",
         "wechat: Alerts Firing | Alerts Firing | Acknowledged by bob | Alerts Firing | Alerts Resolved | Unknown.",
-        "dingtalk: FIRING carol | FIRING carol | ACKNOWLEDGED | FIRING carol | RESOLVED | UNKNOWN",
+        "dingtalk: 🔴 carol | 🔴 carol | Acknowledged | 🔴 carol | Resolved | No data",
         "feishu: red carol | red carol | blue | red carol | green | grey",
-        "wecom: FIRING carol | FIRING carol | ACKNOWLEDGED | FIRING carol | RESOLVED | UNKNOWN",
-        "googlechat: FIRING carol | FIRING carol | ACKNOWLEDGED | FIRING carol | RESOLVED | UNKNOWN",
+        "wecom: 🔴 carol | 🔴 carol | Acknowledged | 🔴 carol | Resolved | No data",
+        "googlechat: 🔴 carol | 🔴 carol | Acknowledged | 🔴 carol | Resolved | No data",
         "telegram: sendMessage | sendMessage | sendMessage notification reply | sendMessage | sendMessage | sendMessage",
         "pushover: 2 siren | cancel 2 siren | cancel -1 | 2 siren | cancel 0 siren | 0",
         "ntfy: 4 rotating_light | 4 rotating_light | 2 ok_hand | 4 rotating_light | 2 white_check_mark | 3 grey_question",
@@ -169,10 +170,10 @@ describe('what arrives at each service', () => {
     expect(rows('step').filter((row) => !rows('team').includes(row))).toMatchInlineSnapshot(`
       [
         "discord: 10038562 @everyone | 10038562 @everyone flags | 4431840 flags | 10038562 @everyone | 3066993 @everyone flags | 8421504",
-        "dingtalk: FIRING carol | FIRING | ACKNOWLEDGED | FIRING carol | RESOLVED | UNKNOWN",
+        "dingtalk: 🔴 carol | 🔴 | Acknowledged | 🔴 carol | Resolved | No data",
         "feishu: red carol | red | blue | red carol | green | grey",
-        "wecom: FIRING carol | FIRING | ACKNOWLEDGED | FIRING carol | RESOLVED | UNKNOWN",
-        "googlechat: FIRING carol | FIRING | ACKNOWLEDGED | FIRING carol | RESOLVED | UNKNOWN",
+        "wecom: 🔴 carol | 🔴 | Acknowledged | 🔴 carol | Resolved | No data",
+        "googlechat: 🔴 carol | 🔴 | Acknowledged | 🔴 carol | Resolved | No data",
         "telegram: sendMessage | sendMessage notification | sendMessage notification reply | sendMessage | sendMessage notification | sendMessage",
         "pushover: 2 siren | -1 siren | cancel -1 | 2 siren | cancel 0 siren | 0",
         "ntfy: 4 rotating_light | 2 rotating_light | 2 ok_hand | 4 rotating_light | 2 white_check_mark | 3 grey_question",

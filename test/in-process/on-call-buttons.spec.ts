@@ -98,7 +98,7 @@ describe('the buttons of Telegram', () => {
     expect(texts()[1]).toBe('Acknowledged by alice\n\nDiskFull db1\n\nNot acknowledged, still firing:\nDiskFull db2');
     await notifier.pass(5 * MINUTE_MS);
     expect(texts()).toHaveLength(3);
-    expect(slack.of('U024BE7LH')[2]?.attachments[0]).toMatchObject({ title: expect.stringContaining('[FIRING:2]') });
+    expect(slack.of('U024BE7LH')[2]?.attachments[0]).toMatchObject({ text: expect.stringContaining('*New*') });
   });
 
   it('act only on the alerts of their own notification, even if others started earlier', async () => {

@@ -67,7 +67,7 @@ export class Terminal {
 /**
  * A team's webhook, ntfy server, and Twilio account, with a running account of what they should have received.
  *
- * Each notification is one line: `chat: firing DiskFull db1`, `ntfy alice, page: [FIRING:1] DiskFull`, or
+ * Each notification is one line: `chat: firing DiskFull db1`, `ntfy alice, page: DiskFull`, or
  * `call +12025550123`.
  */
 export class Receivers {
@@ -138,7 +138,11 @@ export class Receivers {
 }
 
 function describePush({ topic, priority = 3, title = '' }: PushedMessage): string {
-  const subject = /^\[.*?\] \w+/.exec(title)?.[0] ?? title;
+  // Keep the state and the name, without the severity and the target.
+  const subject = title
+    .replace(/^(?:Critical|Warning|Info): /, '')
+    .split(/ (?:on|in) /, 1)
+    .join('');
   return `ntfy ${topic}, ${priority > 3 ? 'page' : 'update'}: ${subject}`;
 }
 

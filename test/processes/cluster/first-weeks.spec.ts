@@ -281,7 +281,7 @@ global:
 
     expect(await terminal.run('tocsin oncall')).toMatch(/primary.*alice/);
     await terminal.run('tocsin receivers test alice');
-    await receivers.expect('ntfy alice, page: [FIRING:1] TocsinTest', `call ${PHONES.alice}`);
+    await receivers.expect('ntfy alice, page: TocsinTest', `call ${PHONES.alice}`);
   }
 
   /** silences.md */
@@ -296,11 +296,7 @@ global:
     const { terminal, receivers, redis } = this;
     const firstWave = this.setLoad('a', 8);
     this.metrics.set('database_up{instance="db1"}', 0);
-    const firstPages = [
-      'db: firing DatabaseDown db1',
-      'ntfy alice, page: [FIRING:1] DatabaseDown',
-      `call ${PHONES.alice}`,
-    ];
+    const firstPages = ['db: firing DatabaseDown db1', 'ntfy alice, page: DatabaseDown', `call ${PHONES.alice}`];
     await receivers.expect(...firstWave, ...firstPages);
     await this.waitForDeliveries();
 
@@ -333,7 +329,7 @@ global:
     expect(overrides.match(/\w+ instead of \w+/g)?.sort()).toEqual(['alice instead of dave', 'dave instead of alice']);
     await receivers.expect(
       'ntfy dave, update: On call for primary',
-      'ntfy dave, page: [FIRING:1] DatabaseDown',
+      'ntfy dave, page: DatabaseDown',
       `call ${PHONES.dave}`,
     );
 
@@ -342,8 +338,8 @@ global:
     const reply = await fetch(keyUrl, { method: 'POST', body: new URLSearchParams({ Digits: '1' }) });
     expect(await reply.text()).toContain('Acknowledged by dave');
     await receivers.expect(
-      'ntfy alice, update: [ACKNOWLEDGED] DatabaseDown',
-      'ntfy dave, update: [ACKNOWLEDGED] DatabaseDown',
+      'ntfy alice, update: Acknowledged: DatabaseDown',
+      'ntfy dave, update: Acknowledged: DatabaseDown',
     );
 
     await this.startNotifier('notifier1');
@@ -396,7 +392,7 @@ global:
     await receivers.expect(
       ...this.setLoad('a', 0),
       ...['chat: resolved DiskFull db1', 'chat: resolved DiskFull db4', 'db: resolved DatabaseDown db1'],
-      ...['ntfy alice, update: [RESOLVED] DatabaseDown', 'ntfy dave, update: [RESOLVED] DatabaseDown'],
+      ...['ntfy alice, update: Resolved: DatabaseDown', 'ntfy dave, update: Resolved: DatabaseDown'],
     );
     await this.checkStatus();
     await this.stop('notifier2');

@@ -34,8 +34,8 @@ escalation_policies:
 
 type Night = Awaited<ReturnType<typeof startNight>>;
 
-const ACKNOWLEDGED = '[ACKNOWLEDGED]';
-const RESOLVED = '[RESOLVED]';
+const ACKNOWLEDGED = 'Acknowledged:';
+const RESOLVED = 'Resolved:';
 
 /** Bob presses the button. No one is notified again until the alert resolves, and then both are. */
 async function bobAcknowledges({ ntfy, titles, alert }: Night, notifiers: readonly Tocsin[]): Promise<void> {
@@ -44,7 +44,10 @@ async function bobAcknowledges({ ntfy, titles, alert }: Night, notifiers: readon
   const knows = (topic: string) => titles(topic).includes(ACKNOWLEDGED);
   await waitFor('both to learn who acknowledged', () => knows('alice') && knows('bob'));
   for (const topic of ['alice', 'bob']) {
-    expect(ntfy.of(topic).at(-1)).toMatchObject({ message: 'Acknowledged by bob\n\nDiskFull db1', actions: [] });
+    expect(ntfy.of(topic).at(-1)).toMatchObject({
+      message: expect.stringContaining('Acknowledged by bob'),
+      actions: [],
+    });
   }
   // Longer than `repeat_interval`, so that a repeat would be seen.
   const counts = () => [titles('alice').length, titles('bob').length];

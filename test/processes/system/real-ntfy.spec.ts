@@ -49,9 +49,9 @@ escalation_policies: { db: { steps: [{ notify: [person: alice] }] } }
     const id = page?.sequence_id;
     expect(id).toMatch(/^\w{32}$/);
     expect(await listMessages()).toMatchObject([
-      { sequence_id: id, priority: 5, title: expect.stringContaining('[FIRING:1]') },
-      { sequence_id: id, priority: 2, title: expect.stringContaining('[ACKNOWLEDGED]') },
-      { sequence_id: id, priority: 2, title: expect.stringContaining('[RESOLVED]') },
+      { sequence_id: id, priority: 5, title: expect.stringContaining('Critical: ') },
+      { sequence_id: id, priority: 2, title: expect.stringContaining('Acknowledged: ') },
+      { sequence_id: id, priority: 2, title: expect.stringContaining('Resolved: ') },
     ]);
   });
 });

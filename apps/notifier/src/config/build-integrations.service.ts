@@ -1,7 +1,7 @@
 import { AppError } from '@tocsin/common/errors/app-error';
 import { listStepTargets } from '../on-call/policies/escalation-policy';
 import { listSchedulePeople } from '../on-call/schedules/schedule';
-import { buildIntegration, IntegrationRegistry } from '../receivers/configured.integration';
+import { buildIntegration, IntegrationRegistry, loadEngines } from '../receivers/configured.integration';
 import { importSender } from '../receivers/integration-kinds';
 import { toSectionKey } from '../receivers/receiver.schema';
 import type { OutgoingContext } from '../receivers/sending/sender';
@@ -31,7 +31,7 @@ export async function buildIntegrations(
   const unusable = new Map<string, string>();
   for (const { name, integrations } of receivers) {
     for (const integration of integrations) {
-      const context = { ...outgoing, templates: templates[integration.config.templateLanguage] };
+      const context = { ...outgoing, ...(await loadEngines(integration, templates, config.people.includes(name))) };
       const { kind, index } = integration;
       const sender = await importSender(kind);
       try {

@@ -10,9 +10,12 @@ import { wantsAcknowledgements } from './integrations/webhook/webhook.schema';
 import { HttpSender } from './sending/http.sender';
 import { type Attempt, type IntegrationContext, NotSent, rejected } from './sending/sender';
 import type { KindTraits } from './settings/integration-settings.schema';
+import { DefaultText } from './templates/default-text';
 import { buildAcknowledgedMessage, type FallbackMessage, buildNoDataMessage } from './templates/fallback-message';
 import { NotificationFacts } from './templates/notification-facts';
+import { withHandlebars } from './templates/open-templates.loader';
 import { renderMessage } from './templates/rendering';
+import type { TemplateLibrary } from './templates/templates';
 
 /**
  * The length at which errors are truncated. Tocsin stores and displays errors, and an error can contain a receiver's
@@ -47,7 +50,7 @@ export function buildIntegration(
     const facts = new NotificationFacts(notification, receiver, context.externalUrl(), unknownAs);
     let templateError: string | null = null;
     const render: Attempt['render'] = (make, renderedFacts = facts, builtIn = builtInMessage(traits, facts)) => {
-      const rendered = renderMessage(renderedFacts, context.templates, make, builtIn);
+      const rendered = renderMessage(renderedFacts, context.templates, make, builtIn, context.library);
       if (!rendered.ok) throw new NotSent(rejected(rendered.error));
       templateError ??= rendered.fallbackReason;
       return rendered.message;
@@ -72,6 +75,18 @@ export function buildIntegration(
       await sender.close();
     },
   };
+}
+
+/** Returns the template engines of an integration. It loads Handlebars only if Tocsin's own message may be sent. */
+export async function loadEngines(
+  { config }: IntegrationConfig,
+  library: TemplateLibrary,
+  isForPerson: boolean,
+): Promise<Pick<IntegrationContext, 'templates' | 'library'>> {
+  const defaults = Object.values(config).filter((value) => value instanceof DefaultText);
+  const isNeeded =
+    isForPerson || config.templateLanguage === 'handlebars' || defaults.some(({ receivers }) => receivers === 'all');
+  return { templates: library[config.templateLanguage], library: isNeeded ? await withHandlebars(library) : undefined };
 }
 
 /** Returns whether an integration is notified as if no one had acknowledged anything. */

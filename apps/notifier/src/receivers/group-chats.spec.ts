@@ -16,7 +16,14 @@ const NOW_MS = Date.UTC(2026, 0, 1);
 const links = { acknowledge: 'http://tocsin.test/a/ack', silence: 'http://tocsin.test/a/silence' };
 const GROUP_URL =
   'http://tocsin.test/#/alerts?receiver=team&filter=%7Balertname%3D%22DiskFull%22%7D&alert=5ae90ff6f82ebe6b';
-const MARKDOWN_LINKS = `[Acknowledge](${links.acknowledge}) · [Open in Tocsin](${GROUP_URL})`;
+const SINCE = 'Firing since 1 Jan 2026 00:00 UTC';
+const LINKS = Object.entries({
+  Acknowledge: links.acknowledge,
+  Silence: links.silence,
+  'Open alert': GROUP_URL,
+  Graph: aNotifiedAlert().generatorURL,
+});
+const MARKDOWN = `**Disk is full**\n${SINCE}\n${LINKS.map(([label, url]) => `[${label}](${url})`).join(' · ')}`;
 
 const respondWith =
   (body: object | string, status = 200): PeerHandler =>
@@ -65,7 +72,10 @@ describe('group chats', () => {
     peer.answer = answer ?? respondWith(SERVICES[kind].success);
     const context = { templates: getBuiltInTemplates().go, clock: new FakeClock(NOW_MS) };
     const integration = builtIntegration(kind, { webhook_url: `${peer.origin()}/send?key=k`, ...entry }, context);
-    const outcome = await integration.notify(aNotification({ links, ...changes }), new AbortController().signal);
+    const outcome = await integration.notify(
+      aNotification({ links, timeZone: 'UTC', ...changes }),
+      new AbortController().signal,
+    );
     const { target, body } = peer.requests.at(-1)!;
     const json: unknown = JSON.parse(body);
     return {
@@ -83,12 +93,12 @@ describe('group chats', () => {
       timestamp: '1767225600000',
       sign: '4EaC3Oi0u6RR+JHdv01Ls3jMQHTfxJDeCz8CYWQsce4=',
     });
-    const title = '[FIRING:1] DiskFull (a)';
+    const title = 'DiskFull on a';
     expect(json).toEqual({
       msgtype: 'markdown',
       markdown: {
         title,
-        text: `### 🔴 ${title}\n\n@13800000000 @ann @all\n\n${MARKDOWN_LINKS}\n\nDisk is full  \ninstance=a`,
+        text: `### 🔴 ${title}\n\n${MARKDOWN.replaceAll('\n', '  \n')}\n\n@13800000000 @ann @all`,
       },
       at: { atMobiles: ['13800000000'], atUserIds: ['ann'], isAtAll: true },
     });
@@ -101,23 +111,23 @@ describe('group chats', () => {
       sign: 'F32AEAao4qGXC0cZuC3sgsNqQWXp+afaamj4wPPCFD8=',
       msg_type: 'interactive',
       card: {
-        header: { title: { tag: 'plain_text', content: '[FIRING:1] DiskFull (a)' }, template: 'red' },
-        elements: [{ tag: 'markdown', content: `<at id=ou_1></at>\n\n${MARKDOWN_LINKS}\n\nDisk is full\ninstance=a` }],
+        header: { title: { tag: 'plain_text', content: 'DiskFull on a' }, template: 'red' },
+        elements: [{ tag: 'markdown', content: `${MARKDOWN}\n\n<at id=ou_1></at>` }],
       },
     });
   });
 
   it('sends WeCom Markdown', async () => {
     const { json } = await notify('wecom', { mentions: ['ann'] });
-    const content = `### 🔴 [FIRING:1] DiskFull (a)\n\n<@ann>\n\n${MARKDOWN_LINKS}\n\nDisk is full\ninstance=a`;
+    const content = `### 🔴 DiskFull on a\n\n${MARKDOWN}\n\n<@ann>`;
     expect(json).toEqual({ msgtype: 'markdown', markdown: { content } });
   });
 
   it('sends Google Chat text in a thread', async () => {
     const { query, json } = await notify('googlechat', { mentions: ['all'] }, { receiverData: { threadKey: 't1' } });
     expect(query).toEqual({ key: 'k', messageReplyOption: 'REPLY_MESSAGE_FALLBACK_TO_NEW_THREAD' });
-    const chatLinks = `<${links.acknowledge}|Acknowledge> · <${GROUP_URL}|Open in Tocsin>`;
-    const text = `*🔴 [FIRING:1] DiskFull (a)*\n\n<users/all>\n\n${chatLinks}\n\nDisk is full\ninstance=a`;
+    const chatLinks = LINKS.map(([label, url]) => `<${url}|${label}>`).join(' · ');
+    const text = `*🔴 DiskFull on a*\n\n*Disk is full*\n${SINCE}\n${chatLinks}\n\n<users/all>`;
     expect(json).toEqual({ text, thread: { threadKey: 't1' } });
   });
 

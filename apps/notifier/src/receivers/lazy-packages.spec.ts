@@ -17,7 +17,7 @@ describe('the notifier bundle', () => {
       format: 'esm',
       platform: 'node',
       plugins: [externalPackages],
-      loader: { '.lua': 'text' },
+      loader: { '.lua': 'text', '.hbs': 'text' },
       logLevel: 'silent',
     });
     const imports = (metafile.outputs['dist/notifier.js']?.imports ?? [])

@@ -71,7 +71,7 @@ export function useProgram(source: string): (args: readonly string[], shell?: st
       platform: 'node',
       format: 'esm',
       plugins: [externalPackages],
-      loader: { '.lua': 'text' },
+      loader: { '.lua': 'text', '.hbs': 'text' },
     });
     if (source.includes('DiskStore')) copyFileSync(getWorkerUrl('disk-writer'), join(directory, 'disk-writer.cjs'));
   });

@@ -39,9 +39,11 @@ export class BuildNotificationService {
     // A phone call gets one link for all its pages.
     const actions = mayAct && !integration.takesOnlyPages ? this.actions?.createActions(delivery) : undefined;
     const groupReceiver = pending.group.receiver;
+    const onCall = this.onCall.forGroup(claim.id, groupReceiver);
     return {
       ...buildNotification(pending, alerts, record, needsFallback(record, nowMs)),
-      ...noteEndedSilences(delivery, this.silences, this.onCall.forGroup(claim.id, groupReceiver)),
+      ...noteEndedSilences(delivery, this.silences, onCall),
+      ...(pending.loudness && { timeZone: onCall.findZone(integration.receiver, pending.decidedAtMs).name }),
       ...(groupReceiver !== integration.receiver && { groupReceiver }),
       ...(this.active.config.people.includes(integration.receiver) && { isForPerson: true as const }),
       ...(acknowledgement && actions ? { alarmActions: actions } : actions),

@@ -21,7 +21,7 @@ describe('OpenTelemetry SDK', () => {
       format: 'esm',
       platform: 'node',
       plugins: [externalPackages],
-      loader: { '.lua': 'text' },
+      loader: { '.lua': 'text', '.hbs': 'text' },
       logLevel: 'silent',
     });
     // All static imports of a file, direct and indirect. Dynamic imports are loaded later.

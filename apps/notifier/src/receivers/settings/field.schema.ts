@@ -26,6 +26,7 @@ import type { HttpConfig, TlsConfig } from '@tocsin/http/client/http-config';
 import { type ConfigView, httpConfigView, toOptionalTlsConfigView } from '@tocsin/http/client/http-config-view';
 import { httpConfig, onlyOAuth2 } from '@tocsin/http/client/http-config.schema';
 import { tlsConfig, listViolations } from '@tocsin/http/client/tls-config.schema';
+import { DefaultText, type TextSetting, toSource } from '../templates/default-text';
 import { type Checks, toYamlKey } from './checks';
 import { hostPort as hostPortDecoder, secretUrl as secretUrlDecoder, urlOr } from './url.schema';
 
@@ -82,6 +83,11 @@ export function sectionView<F extends FieldTable>(fields: F, values: ValuesOf<F>
 /** Defines a string or template field with a default. The status API shows it even if it is empty. */
 export function textOr(fallback: string): Field<string> {
   return field(withDefault(string, fallback), (value) => value);
+}
+
+/** Defines a template field that can default to a part of Tocsin's message. It takes the arguments of `DefaultText`. */
+export function textOrMessage(...defaults: ConstructorParameters<typeof DefaultText>): Field<TextSetting> {
+  return field<TextSetting>(withDefault(string, new DefaultText(...defaults)), toSource);
 }
 
 /** A string or template, which is '' if unset. */

@@ -6,7 +6,7 @@ import {
   secretUrl,
   subsections,
   text,
-  textOr,
+  textOrMessage,
   texts,
   type ValuesOf,
 } from './field.schema';
@@ -21,8 +21,8 @@ export function groupChatFields(kind: string) {
     httpConfig: httpConfigField,
     webhookUrl: secretUrl,
     webhookUrlFile: file,
-    title: textOr(`{{ template "${kind}.default.title" . }}`),
-    message: textOr(`{{ template "${kind}.default.message" . }}`),
+    title: textOrMessage(`${kind}.default.title`, 'title', 'all'),
+    message: textOrMessage(`${kind}.default.message`, 'chat', 'all'),
     /** User IDs, or `all`. They aren't templates, because Feishu rejects a message that mentions an unknown user. */
     mentions: texts,
   };

@@ -1,3 +1,4 @@
+import { truncateRunes } from '@tocsin/common/text';
 import { quoteMeta } from '@tocsin/go/text/quote';
 import { measureLabels } from '@tocsin/labels/label-set';
 import { formatLabelMatchers } from '@tocsin/labels/matchers/matcher';
@@ -31,6 +32,13 @@ export function buildGroupLinks({
   const [first] = notification.alerts;
   const only = first !== undefined && notification.alerts.length === 1 ? `&alert=${first.fingerprint}` : '';
   return { alerts, group: `${alerts}${filter === '' ? '' : `&filter=${urlPart(filter)}`}${only}` };
+}
+
+/**
+ * Truncates a URL to `limit` code points. A web UI link loses its whole filter, because a partial filter is invalid.
+ */
+export function truncateLink(url: string, limit: number): string {
+  return truncateRunes(truncateRunes(url, limit) === url ? url : url.replace(/&filter=[^&]*/, ''), limit);
 }
 
 /** Returns whether the text is an HTTP or HTTPS URL. Alerts can contain anything, including `javascript:` URLs. */

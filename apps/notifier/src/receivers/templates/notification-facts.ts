@@ -195,7 +195,7 @@ export class NotificationFacts {
     const { acknowledgement, alarmActions, ...rest } = this.notification;
     const known = acknowledgement?.knownAlerts;
     const alarm = { ...(known ? { ...rest, alerts: known } : this.notification), ...alarmActions };
-    return new NotificationFacts(alarm, this.receiver, this.externalUrl);
+    return new NotificationFacts({ ...alarm, isEdit: true }, this.receiver, this.externalUrl);
   }
 }
 
@@ -217,9 +217,12 @@ export function formatUtcMinute(ms: number): string {
 }
 
 /** Describes a suppression in one line, such as `silenced by jane until 2026-02-03 14:30 UTC: moving eu1`. */
-export function describeSuppressionNote({ kind, by, comment, untilMs }: SuppressionNote): string {
+export function describeSuppressionNote(
+  { kind, by, comment, untilMs }: SuppressionNote,
+  formatTime = formatUtcMinute,
+): string {
   const author = by === '' ? '' : ` by ${by}`;
-  const end = untilMs === null ? '' : ` until ${formatUtcMinute(untilMs)}`;
+  const end = untilMs === null ? '' : ` until ${formatTime(untilMs)}`;
   const why = comment.trim() === '' ? '' : `: ${comment}`;
   // The result must be a single line, because titles and headings can contain it.
   return `${kind}${author}${end}${why}`.replace(/\s+/g, ' ').trim();

@@ -1,11 +1,15 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import { describeError } from '@tocsin/common/log/log';
 import { type Failure, toFailure } from '@tocsin/go/failure';
 import { escapeHtml } from '@tocsin/go/text/escape';
+import { getMessage } from './compose-message';
+import { type TextSetting, toSource } from './default-text';
 import { buildFallbackMessage, type FallbackMessage, UNFINISHED_REASON } from './fallback-message';
+import { COLORS, getsMessage, isLayout, MESSAGE_LINES, type MessageEngines } from './message-parts';
 import type { NotificationFacts } from './notification-facts';
 import { readYaml, renderValue } from './render-value';
 import { redactTemplateError } from './template-errors';
-import type { Rendered, TemplateForm, TemplateRun, Templates } from './templates';
+import type { MessageFormat, Rendered, TemplateForm, TemplateLibrary, TemplateRun, Templates } from './templates';
 
 /**
  * The role that a setting plays in a message. The role decides which built-in value can replace the setting's template:
@@ -13,9 +17,6 @@ import type { Rendered, TemplateForm, TemplateRun, Templates } from './templates
  * emojis, sounds, and priorities). Addresses, names, and links have no role and are never replaced.
  */
 export type MessageFieldRole = keyof FallbackMessage | 'color' | 'tone';
-
-const BLUE = '#439fe0';
-const GREY = '#808080';
 
 /** A rendered message, or the error if not even the fallback message could be built. */
 export type RenderResult<T> =
@@ -27,27 +28,31 @@ export type RenderResult<T> =
 /**
  * Builds a message with `make`. If that throws, usually because of a template, it builds a fallback message instead, so
  * that both the alert and the error reach someone. If `builtIn` is given, it replaces the templates from the start.
+ * Tocsin's own message needs a `library` in which Handlebars is loaded.
  */
 export function renderMessage<T>(
   facts: NotificationFacts,
   templates: Templates,
   make: (rendering: Rendering) => T,
   builtIn: FallbackMessage | null = null,
+  library?: TemplateLibrary,
 ): RenderResult<T> {
+  const { useFallback, shiftMessage } = facts.notification;
   // Preparing the template data is expensive for large groups, so it only happens when the first template needs it.
-  let created: TemplateRun | undefined;
-  const run = (): TemplateRun => (created ??= runOrFailing(templates, facts));
+  const runs = new Map<Templates, TemplateRun>();
+  const run = (engine = templates): TemplateRun => getOrAdd(runs, engine, () => runOrFailing(engine, facts));
   const makeWith = (fallback: FallbackMessage | null, fallbackReason: string | null): RenderResult<T> => {
+    const mayLayOut = fallbackReason === null && !useFallback && shiftMessage === undefined;
+    const engines = mayLayOut && library ? { ...library, own: templates } : null;
     try {
-      return { ok: true, message: make(new Rendering(facts, fallback, run)), fallbackReason };
+      return { ok: true, message: make(new Rendering(facts, fallback, run, engines)), fallbackReason };
     } catch (error) {
       return toFailure(describeError(error));
     }
   };
-  const fallBack = (reason: string): RenderResult<T> => makeWith(buildFallbackMessage(facts, reason), reason);
-  if (builtIn !== null) return makeWith(builtIn, null);
-  if (facts.notification.useFallback) return fallBack(UNFINISHED_REASON);
-  const configured = makeWith(null, null);
+  const fallBack = (reason: string) => makeWith(builtIn ?? buildFallbackMessage(facts, reason), reason);
+  if (useFallback && builtIn === null) return fallBack(UNFINISHED_REASON);
+  const configured = makeWith(builtIn, null);
   return configured.ok ? configured : fallBack(configured.error);
 }
 
@@ -70,40 +75,82 @@ export class Rendering {
     readonly facts: NotificationFacts,
     /** Null unless built-in text replaces the templates: see `fallback-message.ts`. */
     readonly fallback: FallbackMessage | null,
-    private readonly run: () => TemplateRun,
+    private readonly run: (engine?: Templates) => TemplateRun,
+    /** Null if Tocsin's message isn't available, as after a template has failed. */
+    private readonly engines: MessageEngines | null = null,
   ) {}
 
   /**
    * Renders a text template. `part` is the setting's role, such as `subject`; if there is built-in text for that role,
    * it is returned instead. While a fallback message is being built, a failing template gives '' instead of throwing.
    */
-  text(source: string, part?: MessageFieldRole): string {
-    return this.builtIn(part) ?? this.optional(source, 'text');
+  text(setting: TextSetting, part?: MessageFieldRole, format?: MessageFormat): string {
+    const fromMessage = part === 'tone' ? undefined : (this.layOut(setting, format) ?? this.line(setting, format));
+    return fromMessage ?? this.builtIn(part) ?? this.optional(toSource(setting), 'text', format);
   }
 
   /** As `text`, with values escaped for HTML. */
-  html(source: string, part?: MessageFieldRole): string {
+  html(setting: TextSetting, part?: MessageFieldRole, format?: MessageFormat): string {
     const builtIn = this.builtIn(part);
-    return builtIn === undefined ? this.optional(source, 'html') : escapeHtml(builtIn);
+    return (
+      this.layOut(setting, format, 'html') ??
+      (builtIn === undefined ? this.optional(toSource(setting), 'html', format) : escapeHtml(builtIn))
+    );
+  }
+
+  /** Returns whether the user has left a setting out, and this recipient gets Tocsin's message for it. */
+  getsMessage(setting: TextSetting): boolean {
+    return typeof setting !== 'string' && this.engines !== null && getsMessage(setting, this.facts, this.engines);
+  }
+
+  /** Returns whether the body in this setting is replaced by built-in plain text, such as the fallback message. */
+  isPlainText(setting: TextSetting): boolean {
+    return this.fallback !== null && !this.getsMessage(setting) && this.layOut(setting) === undefined;
+  }
+
+  /** Returns the title or another line of Tocsin's message as plain text. Undefined if the setting doesn't get one. */
+  line(setting: TextSetting, format?: MessageFormat): string | undefined {
+    if (typeof setting === 'string' || isLayout(setting.part) || !this.getsMessage(setting)) return undefined;
+    return MESSAGE_LINES[setting.part]({ ...getMessage(this.facts), ...format?.overrides }, this.facts);
+  }
+
+  /**
+   * Renders the layout of Tocsin's message that a setting gets. Where built-in text would replace a user's template, as
+   * in an acknowledgement, it also renders one that follows `message`. Undefined in all other cases. Throws if a layout
+   * fails.
+   */
+  layOut(setting: TextSetting, format?: MessageFormat, form: TemplateForm = 'text'): string | undefined {
+    if (this.engines === null) return undefined;
+    const { own, handlebars } = this.engines;
+    if (typeof setting !== 'string' && this.getsMessage(setting)) {
+      if (!isLayout(setting.part)) return undefined;
+      const result = this.run(handlebars)[form](`{{> tocsin.${setting.part}}}`, format);
+      if (!result.ok) throw new Error(result.error);
+      return result.text;
+    }
+    if (this.fallback === null || own !== handlebars) return undefined;
+    const result = this.run()[form](toSource(setting), format);
+    return result.ok && result.followsMessage ? result.text : undefined;
   }
 
   /** Returns the built-in value that replaces a setting with this role, or undefined if its template applies. */
   builtIn(part: MessageFieldRole | undefined): string | undefined {
     const { facts } = this;
     if (part === 'tone') return facts.hasConfiguredTone ? undefined : '';
-    if (part === 'color' && facts.notification.shiftMessage !== undefined) return BLUE;
-    if (part === 'color') return facts.isFullyAcknowledged ? BLUE : facts.state === 'unknown' ? GREY : undefined;
+    if (part === 'color' && facts.notification.shiftMessage !== undefined) return COLORS.blue;
+    if (part === 'color')
+      return facts.isFullyAcknowledged ? COLORS.blue : facts.state === 'unknown' ? COLORS.gray : undefined;
     return part && this.fallback?.[part];
   }
 
   /** Renders an essential setting such as a URL. It throws even in a fallback message, naming the setting as `what`. */
   required(source: string, what: string): string {
-    return this.render(source, 'text', (error) => `failed to template ${what}: ${error}`);
+    return this.render(source, 'text', {}, (error) => `failed to template ${what}: ${error}`);
   }
 
   /** Renders like `required`, but keeps the template's text out of error messages. */
   secret(source: string, what: string): string {
-    return this.render(source, 'text', (error) => `failed to template ${what}: ${redactTemplateError(error)}`);
+    return this.render(source, 'text', {}, (error) => `failed to template ${what}: ${redactTemplateError(error)}`);
   }
 
   /**
@@ -137,8 +184,8 @@ export class Rendering {
     return renderValue(configured, text, valueOf);
   }
 
-  private optional(source: string, form: TemplateForm): string {
-    return source.includes('{{') ? (this.orOmitted(() => this.render(source, form)) ?? '') : source;
+  private optional(source: string, form: TemplateForm, format?: MessageFormat): string {
+    return source.includes('{{') ? (this.orOmitted(() => this.render(source, form, format)) ?? '') : source;
   }
 
   /** Runs `render`. In a fallback message, it returns undefined instead of throwing. */
@@ -153,9 +200,9 @@ export class Rendering {
     }
   }
 
-  private render(source: string, form: TemplateForm, shown = (error: string) => error): string {
+  private render(source: string, form: TemplateForm, format?: MessageFormat, shown = (error: string) => error): string {
     if (!source.includes('{{')) return source;
-    const result = this.run()[form](source);
+    const result = this.run()[form](source, format);
     if (!result.ok) throw new Error(shown(result.error));
     return result.text;
   }

@@ -1,6 +1,9 @@
-import type { Result, TextResult } from '@tocsin/go/failure';
+import type { Result } from '@tocsin/go/failure';
 import type { TemplateData } from './go-template-data';
+import type { Markup } from './markup';
+import type { Message } from './message';
 import type { NotificationFacts } from './notification-facts';
+import type { MessageSize } from './shorten-message';
 
 /** The language of a receiver's templates. Handlebars is Tocsin only. */
 export type TemplateLanguage = 'go' | 'handlebars';
@@ -32,12 +35,26 @@ export type RouteLabelLookup = (name: string) => Rendered;
 /** The output format of a template. With `html`, inserted values are escaped. */
 export type TemplateForm = 'text' | 'html';
 
+/** What a field of a service needs of Tocsin's message. Go templates ignore it. */
+export interface MessageFormat {
+  /** Default: plain text, or HTML in an HTML template. */
+  readonly markup?: Markup;
+  /** Maximum length in the unit of `cut`. By default, there is none. */
+  readonly max?: number;
+  /** Default: `truncateRunes`, so `max` is a number of characters. */
+  readonly cut?: (text: string, max: number) => string;
+  /** How much is shown if there is room. Default: `CHAT_SIZE`. */
+  readonly size?: MessageSize;
+  /** Replaces parts of the message, such as the actions that a service shows as buttons. */
+  readonly overrides?: Partial<Message>;
+}
+
 /** Renders templates with the data of one notification. */
 export interface TemplateRun {
   /** Like Go's `text/template`. */
-  text(source: string): Rendered;
+  text(source: string, format?: MessageFormat): Rendered;
   /** Like Go's `html/template`. */
-  html(source: string): Rendered;
+  html(source: string, format?: MessageFormat): Rendered;
   /**
    * Renders a template in `payload`, `details`, or `fields` to a typed value. If an engine lacks this method or
    * it returns null, the rendered text is parsed as YAML.
@@ -49,4 +66,8 @@ export interface TemplateRun {
 type RenderedValue = Result<{ value: unknown }>;
 
 /** A rendered template, or an error that starts with its position, such as `template: NAME:LINE:COL: …`. */
-export type Rendered = TextResult;
+export type Rendered = Result<{
+  text: string;
+  /** Set if the template knows the state only from `message`, and so describes every state correctly. */
+  followsMessage?: true;
+}>;

@@ -8,7 +8,9 @@ import { aNotification } from '../../storage/notifications/integration.contract'
 import { buildIntegration } from '../configured.integration';
 import { type Configs, importSender, type IntegrationConfig, integrationKinds, type Kind } from '../integration-kinds';
 import type { IntegrationContext, SendHttp } from '../sending/sender';
+import { getBuiltInTemplates } from '../templates/go-templates';
 import { NotificationFacts } from '../templates/notification-facts';
+import { withHandlebars } from '../templates/open-templates.loader';
 import { type Rendering, renderMessage } from '../templates/rendering';
 import type { Templates } from '../templates/templates';
 import { fakeTemplates } from '../templates/testing/fake-templates';
@@ -17,6 +19,9 @@ const senders = new Map(
   await Promise.all(integrationKinds.map(async (kind) => [kind, await importSender(kind)] as const)),
 );
 
+const builtInLibrary = await withHandlebars(getBuiltInTemplates());
+
+/** With the real built-in templates, integrations also have Tocsin's own message, as in a notifier. */
 function aContext(overrides: Partial<IntegrationContext> = {}): IntegrationContext {
   return {
     userAgent: 'Tocsin/test',
@@ -24,6 +29,7 @@ function aContext(overrides: Partial<IntegrationContext> = {}): IntegrationConte
     clock: machineClock,
     environment: {},
     templates: fakeTemplates(),
+    library: overrides.templates === builtInLibrary.go ? builtInLibrary : undefined,
     ...overrides,
   };
 }

@@ -78,6 +78,10 @@ export interface Notification extends Pick<
   readonly groupReceiver?: string;
   /** Present if the integration is a contact of a person in the on-call file. */
   readonly isForPerson?: true;
+  /** The time zone of the recipient's schedule. Absent if the server's applies. */
+  readonly timeZone?: string;
+  /** Present if the message replaces the original firing message, whose details it must keep. */
+  readonly isEdit?: true;
   readonly groupLabels: Labels;
   readonly routeLabels: Labels;
   /**

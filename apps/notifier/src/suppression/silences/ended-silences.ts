@@ -1,7 +1,7 @@
 import { DAY_MS } from '@tocsin/common/time/units';
 import { formatTime } from '@tocsin/go/time/format-time';
 import { instantFromMs } from '@tocsin/go/time/instant';
-import type { Zone } from '@tocsin/go/time/zone';
+import { toIanaName, type Zone } from '@tocsin/go/time/zone';
 import { listAlertNames } from '../../receivers/templates/alert-texts';
 import { isNotifiedAsFiring, type NotifiedAlert } from '../../storage/notifications/notification-record';
 import type { Silence } from './silence';
@@ -27,7 +27,7 @@ export function describeEndedSilences(
   for (const [silence, silenced] of Map.groupBy(firing, findEnded)) {
     if (silence === undefined || texts.length === MAX_SILENCES) continue;
     const names = silenced.length < firing.length ? `${listAlertNames(silenced).join(', ')}; ` : '';
-    texts.push(`${describeEndedSilence(silence, zone, nowMs)} (${names}time zone: ${zone.name})`);
+    texts.push(`${describeEndedSilence(silence, zone, nowMs)} (${names}time zone: ${toIanaName(zone)})`);
   }
   return texts.join('. ').replace(/\s+/g, ' ');
 }

@@ -5,7 +5,8 @@ import { withQuery } from '../../sending/http.sender';
 import { loadSetting } from '../../sending/secret-file.loader';
 import type { HttpAttempt } from '../../sending/sender';
 import { truncateJson } from '../../templates/field-rules';
-import { type ChatMarkup, formatMarkdownLink, renderGroupChatMessage } from '../../templates/group-chat-message';
+import { type ChatMarkup, renderGroupChatMessage } from '../../templates/group-chat-message';
+import { BOT_MARKDOWN } from '../../templates/markup';
 import type { Rendering } from '../../templates/rendering';
 import type { DingTalkConfig } from './dingtalk.schema';
 
@@ -17,10 +18,15 @@ const PROTOCOL: BotProtocol = {
   isRateLimit: (code) => [410_100, 130_101, 660_026].includes(code),
 };
 
-const MARKUP: ChatMarkup = { heading: (title) => `### ${title}`, link: formatMarkdownLink, mention: (id) => `@${id}` };
+const MARKUP: ChatMarkup = {
+  ...BOT_MARKDOWN,
+  lineBreak: '  \n',
+  heading: (title) => `### ${title}`,
+  mention: (id) => `@${id}`,
+};
 
 /** DingTalk rejects messages over 20,000 bytes. This leaves room for the title and the list of mentions. */
-const MAX_TEXT_BYTES = 18_000;
+const LIMIT = { max: 18_000, cut: truncateJson };
 
 /** Matches a Chinese mobile number, or any number with a country code. */
 const PHONE_NUMBER = /^(?:1\d{10}|\+[\d-]+)$/;
@@ -41,13 +47,13 @@ function sign(secret: string, nowMs: number): Record<string, string> {
 }
 
 function buildMessage(config: DingTalkConfig, rendering: Rendering): object {
-  const { title, text, mentions } = renderGroupChatMessage(config, rendering, MARKUP);
+  const { title, text, mentions } = renderGroupChatMessage(config, rendering, MARKUP, LIMIT);
   // DingTalk joins adjacent lines unless the first one ends with two spaces.
-  const withLineBreaks = text.replace(/(?<=.)\n(?=.)/g, '  \n');
+  const withLineBreaks = text.replace(/(?<=.)(?<! {2})\n(?=.)/g, '  \n');
   const people = mentions.filter((id) => id !== 'all');
   return {
     msgtype: 'markdown',
-    markdown: { title, text: truncateJson(withLineBreaks, MAX_TEXT_BYTES) },
+    markdown: { title, text: truncateJson(withLineBreaks, LIMIT.max) },
     // A mention only notifies someone who is also listed here.
     at: {
       atMobiles: people.filter((id) => PHONE_NUMBER.test(id)),

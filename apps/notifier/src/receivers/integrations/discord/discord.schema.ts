@@ -1,5 +1,5 @@
 import { exactlyOne } from '../../settings/checks';
-import { file, httpConfigField, secretUrl, text, textOr } from '../../settings/field.schema';
+import { file, httpConfigField, secretUrl, text, textOrMessage } from '../../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../../settings/integration-settings.schema';
 
 /** Source: Alertmanager configuration, `discord_config`. */
@@ -10,8 +10,8 @@ export const discord = integrationSettings({
     webhookUrl: secretUrl,
     webhookUrlFile: file,
     content: text,
-    title: textOr('{{ template "discord.default.title" . }}'),
-    message: textOr('{{ template "discord.default.message" . }}'),
+    title: textOrMessage('discord.default.title', 'title'),
+    message: textOrMessage('discord.default.message', 'chat'),
     username: text,
     /** A plain URL. Unlike the title and message, it isn't rendered as a template. */
     avatarUrl: text,

@@ -13,13 +13,10 @@ import {
   subsection,
   text,
   textMap,
-  textOr,
+  textOrMessage,
   tls,
 } from '../../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../../settings/integration-settings.schema';
-
-/** The default of `html`. */
-const DEFAULT_EMAIL_HTML = '{{ template "email.default.html" . }}';
 
 /** Source: Alertmanager configuration, `email_config`. */
 export const email = integrationSettings({
@@ -38,7 +35,7 @@ export const email = integrationSettings({
     /** If set, Tocsin logs in with an OAuth 2 token instead of the password or secret. */
     oauth2: oauth2Field,
     headers: textMap,
-    html: textOr(DEFAULT_EMAIL_HTML),
+    html: textOrMessage('email.default.html', 'email', 'all'),
     text,
     requireTls: flagOrUnset,
     tls: { ...tls, key: 'tls_config' },

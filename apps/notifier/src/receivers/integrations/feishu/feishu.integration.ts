@@ -4,7 +4,8 @@ import { type BotProtocol, sendToBot } from '../../sending/bot.sender';
 import { loadSetting } from '../../sending/secret-file.loader';
 import type { HttpAttempt } from '../../sending/sender';
 import { truncateJson } from '../../templates/field-rules';
-import { type ChatMarkup, formatMarkdownLink, renderGroupChatMessage } from '../../templates/group-chat-message';
+import { type ChatMarkup, renderGroupChatMessage } from '../../templates/group-chat-message';
+import { BOT_MARKDOWN } from '../../templates/markup';
 import type { Rendering } from '../../templates/rendering';
 import type { FeishuConfig } from './feishu.schema';
 
@@ -16,10 +17,10 @@ const PROTOCOL: BotProtocol = {
   isRateLimit: (code, text) => code === 11_232 || /too many request|frequency limit/i.test(text),
 };
 
-const MARKUP: ChatMarkup = { link: formatMarkdownLink, mention: (id) => `<at id=${id}></at>` };
+const MARKUP: ChatMarkup = { ...BOT_MARKDOWN, mention: (id) => `<at id=${id}></at>` };
 
 /** Feishu rejects requests over 20 KB. This leaves room for the rest of the card. */
-const MAX_TEXT_BYTES = 19_000;
+const LIMIT = { max: 19_000, cut: truncateJson };
 
 /** Posts a card to a custom bot of a Feishu or Lark group. Source: Feishu, "Custom bot usage guide". */
 export async function send(config: FeishuConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
@@ -38,9 +39,9 @@ function sign(secret: string, nowMs: number): Record<string, string> {
 }
 
 function buildCard(config: FeishuConfig, rendering: Rendering): object {
-  const { title, text } = renderGroupChatMessage(config, rendering, MARKUP);
+  const { title, text } = renderGroupChatMessage(config, rendering, MARKUP, LIMIT);
   return {
     header: { title: { tag: 'plain_text', content: title }, template: rendering.facts.color },
-    elements: [{ tag: 'markdown', content: truncateJson(text, MAX_TEXT_BYTES) }],
+    elements: [{ tag: 'markdown', content: text }],
   };
 }

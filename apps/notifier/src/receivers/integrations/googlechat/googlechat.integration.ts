@@ -7,25 +7,22 @@ import { loadSetting } from '../../sending/secret-file.loader';
 import { DELIVERED, type HttpAttempt, retryable } from '../../sending/sender';
 import { truncateJson } from '../../templates/field-rules';
 import { type ChatMarkup, renderGroupChatMessage } from '../../templates/group-chat-message';
+import { GOOGLE_CHAT } from '../../templates/markup';
 import type { GoogleChatConfig } from './googlechat.schema';
 
-const MARKUP: ChatMarkup = {
-  heading: (title) => `*${title}*`,
-  link: (label, url) => `<${url}|${label}>`,
-  mention: (id) => `<users/${id}>`,
-};
+const MARKUP: ChatMarkup = { ...GOOGLE_CHAT, heading: (title) => `*${title}*`, mention: (id) => `<users/${id}>` };
 
 /** Google Chat rejects messages over 32,000 bytes. This leaves room for the thread key. */
-const MAX_TEXT_BYTES = 31_000;
+const LIMIT = { max: 31_000, cut: truncateJson };
 
 /** Posts to an incoming webhook of a Google Chat space. Source: Google Chat, `spaces.messages.create`. */
 export async function send(config: GoogleChatConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
   const webhookUrl = await loadSetting(config, 'webhookUrl');
   // Without this option, Google Chat ignores the thread key.
   const url = withQuery(webhookUrl, { messageReplyOption: 'REPLY_MESSAGE_FALLBACK_TO_NEW_THREAD' });
-  const { text } = attempt.render((rendering) => renderGroupChatMessage(config, rendering, MARKUP));
+  const { text } = attempt.render((rendering) => renderGroupChatMessage(config, rendering, MARKUP, LIMIT));
   const threadKey = getThreadKey(attempt.notification);
-  const message = { text: truncateJson(text, MAX_TEXT_BYTES), thread: { threadKey } };
+  const message = { text, thread: { threadKey } };
   const outcome = await sendJson(attempt, url, message, {
     retryCodes: RETRY_429,
     describeError: ({ body }) => findErrorInBody(body) ?? '',

@@ -10,6 +10,7 @@ import {
   optionalFields,
   renderField,
 } from '../../templates/field-rules';
+import { disableMentions, MARKDOWN } from '../../templates/markup';
 import type { Rendering } from '../../templates/rendering';
 import type { MattermostConfig } from './mattermost.schema';
 
@@ -26,7 +27,7 @@ export async function send(config: MattermostConfig, attempt: HttpAttempt): Prom
  * larger limit, so each is kept short.
  */
 const RULES = {
-  text: { max: 16_383, escape: markdownText },
+  text: { max: 16_383, escape: markdownText, markup: MARKDOWN },
   other: { max: 4000, escape: markdownText },
 } satisfies Record<string, FieldRules>;
 
@@ -57,10 +58,15 @@ export function buildMattermostMessage(config: MattermostConfig, rendering: Rend
   };
 }
 
-function renderAttachment(attachment: MattermostConfig['attachments'][number], rendering: Rendering): object {
+function renderAttachment(
+  attachment: MattermostConfig | MattermostConfig['attachments'][number],
+  rendering: Rendering,
+): object {
   const { text, link, table } = optionalFields(rendering, RULES.other);
   return {
-    fallback: omitEmpty(renderField(rendering, attachment.fallback, { max: RULES.other.max }, 'subject')),
+    fallback: omitEmpty(
+      renderField(rendering, attachment.fallback, { max: RULES.other.max, escape: disableMentions }, 'subject'),
+    ),
     color: text(attachment.color, 'color'),
     pretext: text(attachment.pretext, 'tone'),
     text: text(attachment.text, 'body', RULES.text),

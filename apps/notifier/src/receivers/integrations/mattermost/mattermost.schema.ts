@@ -8,6 +8,7 @@ import {
   subsections,
   text,
   textOr,
+  textOrMessage,
 } from '../../settings/field.schema';
 import { tableFields } from '../../settings/group-chat.schema';
 import { type ConfigOf, integrationSettings } from '../../settings/integration-settings.schema';
@@ -34,13 +35,13 @@ export const mattermost = integrationSettings({
     webhookUrl: secretUrl,
     webhookUrlFile: file,
     channel: text,
-    username: textOr('{{ template "mattermost.default.username" . }}'),
-    text: textOr('{{ template "mattermost.default.text" . }}'),
-    fallback: textOr('{{ template "mattermost.default.fallback" . }}'),
-    color: textOr('{{ template "mattermost.default.color" . }}'),
+    username: textOrMessage('mattermost.default.username', 'sender'),
+    text: textOrMessage('mattermost.default.text', 'chat'),
+    fallback: textOrMessage('mattermost.default.fallback', 'lockScreen'),
+    color: textOrMessage('mattermost.default.color', 'color'),
     pretext: text,
     ...attachmentFields,
-    title: textOr('{{ template "mattermost.default.title" . }}'),
+    title: textOrMessage('mattermost.default.title', 'title'),
     titleLink: textOr('{{ template "mattermost.default.titlelink" . }}'),
     iconUrl: text,
     iconEmoji: text,

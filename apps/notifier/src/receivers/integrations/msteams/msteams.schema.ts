@@ -1,5 +1,5 @@
 import { exactlyOne } from '../../settings/checks';
-import { file, httpConfigField, secretUrl, textOr } from '../../settings/field.schema';
+import { file, httpConfigField, secretUrl, textOrMessage } from '../../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../../settings/integration-settings.schema';
 
 /** Source: Alertmanager configuration, `msteams_config`. */
@@ -9,9 +9,9 @@ export const msteams = integrationSettings({
     httpConfig: httpConfigField,
     webhookUrl: secretUrl,
     webhookUrlFile: file,
-    title: textOr('{{ template "msteams.default.title" . }}'),
-    summary: textOr('{{ template "msteams.default.summary" . }}'),
-    text: textOr('{{ template "msteams.default.text" . }}'),
+    title: textOrMessage('msteams.default.title', 'title'),
+    summary: textOrMessage('msteams.default.summary', 'lockScreen'),
+    text: textOrMessage('msteams.default.text', 'chat'),
   },
   checks: (own) => [exactlyOne(own, 'webhookUrl')],
 });

@@ -1,6 +1,6 @@
 import type { HttpConfig } from '@tocsin/http/client/http-config';
 import { exactlyOne, isSet } from '../../settings/checks';
-import { file, httpConfigField, secretUrl, textOr } from '../../settings/field.schema';
+import { file, httpConfigField, secretUrl, textOrMessage } from '../../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../../settings/integration-settings.schema';
 
 /** Source: Alertmanager configuration, `msteamsv2_config`. */
@@ -10,8 +10,8 @@ export const msteamsv2 = integrationSettings({
     httpConfig: httpConfigField,
     webhookUrl: secretUrl,
     webhookUrlFile: file,
-    title: textOr('{{ template "msteamsv2.default.title" . }}'),
-    text: textOr('{{ template "msteamsv2.default.text" . }}'),
+    title: textOrMessage('msteamsv2.default.title', 'title'),
+    text: textOrMessage('msteamsv2.default.text', 'chat'),
   },
   checks: (own) => [exactlyOne(own, 'webhookUrl')],
   inherit: ({ httpConfig }, global) => ({ httpConfig: inheritProxy(global.http_config, httpConfig) }),

@@ -13,6 +13,7 @@ import {
   text,
   textMap,
   textOr,
+  textOrMessage,
   url,
 } from '../../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../../settings/integration-settings.schema';
@@ -65,9 +66,9 @@ export const ntfy = integrationSettings({
     topic: secretText,
     token: secretText,
     tokenFile: file,
-    title: textOr('{{ template "ntfy.default.title" . }}'),
-    message: textOr('{{ template "ntfy.default.message" . }}'),
-    priority: textOr('{{ template "ntfy.default.priority" . }}'),
+    title: textOrMessage('ntfy.default.title', 'title', 'all'),
+    message: textOrMessage('ntfy.default.message', 'push', 'all'),
+    priority: textOrMessage('ntfy.default.priority', 'priority', 'all'),
     /** A template that renders a comma-separated list. */
     tags: textOr('{{ template "ntfy.default.tags" . }}'),
     click: textOr('{{ template "ntfy.default.click" . }}'),

@@ -1,6 +1,15 @@
 import type { DeliveredNotification } from '../../../storage/notifications/notification-record';
 import { atMostOne, exactlyOne, hasEither, ownOrGlobal } from '../../settings/checks';
-import { file, flag, goDurationMs, httpConfigField, secretText, text, textOr } from '../../settings/field.schema';
+import {
+  file,
+  flag,
+  goDurationMs,
+  httpConfigField,
+  secretText,
+  text,
+  textOr,
+  textOrMessage,
+} from '../../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../../settings/integration-settings.schema';
 
 /** The default `priority` template: 2 (emergency) for firing alerts, and 0 (normal) for resolved alerts. */
@@ -24,8 +33,8 @@ export const pushover = integrationSettings({
     userKeyFile: file,
     token: secretText,
     tokenFile: file,
-    title: textOr('{{ template "pushover.default.title" . }}'),
-    message: textOr('{{ template "pushover.default.message" . }}'),
+    title: textOrMessage('pushover.default.title', 'title'),
+    message: textOrMessage('pushover.default.message', 'push'),
     url: textOr('{{ template "pushover.default.url" . }}'),
     urlTitle: text,
     device: text,

@@ -8,6 +8,7 @@ import { loadSetting } from '../../sending/secret-file.loader';
 import { DELIVERED, type HttpAttempt, prefixChannel, retryable } from '../../sending/sender';
 import { withTrailingSlash } from '../../settings/url.schema';
 import { type ChatMessage, type FieldRules, markdownText, optionalFields } from '../../templates/field-rules';
+import { MARKDOWN } from '../../templates/markup';
 import type { Rendering } from '../../templates/rendering';
 import type { RocketchatConfig } from './rocketchat.schema';
 
@@ -32,7 +33,7 @@ export async function send(config: RocketchatConfig, attempt: HttpAttempt): Prom
  */
 const RULES = {
   title: { max: 1024, escape: markdownText },
-  text: { max: 40_000, escape: markdownText },
+  text: { max: 40_000, escape: markdownText, markup: MARKDOWN },
   other: { max: 4000 },
 } satisfies Record<string, FieldRules>;
 

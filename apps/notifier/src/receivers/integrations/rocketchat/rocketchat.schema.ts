@@ -8,6 +8,7 @@ import {
   subsections,
   text,
   textOr,
+  textOrMessage,
   urlOmitting,
 } from '../../settings/field.schema';
 import { NEWER_DEFAULTS } from '../../settings/global.schema';
@@ -26,9 +27,9 @@ export const rocketchat = integrationSettings({
     tokenFile: file,
     channel: text,
     color: textOr('{{ if eq .Status "firing" }}red{{ else }}green{{ end }}'),
-    title: textOr('{{ template "rocketchat.default.title" . }}'),
+    title: textOrMessage('rocketchat.default.title', 'title'),
     titleLink: textOr('{{ template "rocketchat.default.titlelink" . }}'),
-    text: textOr('{{ template "rocketchat.default.text" . }}'),
+    text: textOrMessage('rocketchat.default.text', 'chat'),
     /** The text of push notifications, above the attachment. */
     messageText: text,
     fields: subsections({

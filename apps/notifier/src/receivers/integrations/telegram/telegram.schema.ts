@@ -1,5 +1,15 @@
 import { atMostOne, firstSet, hasEither, isSet, ownOrGlobal } from '../../settings/checks';
-import { file, flag, httpConfigField, integer, secretText, textOr, timeoutMs, url } from '../../settings/field.schema';
+import {
+  file,
+  flag,
+  httpConfigField,
+  integer,
+  secretText,
+  textOr,
+  textOrMessage,
+  timeoutMs,
+  url,
+} from '../../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../../settings/integration-settings.schema';
 
 /** Source: Alertmanager configuration, `telegram_config`. */
@@ -15,7 +25,7 @@ export const telegram = integrationSettings({
     chatIdFile: file,
     /** The forum topic to post in, or 0 for the main chat. */
     messageThreadId: integer,
-    message: textOr('{{ template "telegram.default.message" . }}'),
+    message: textOrMessage('telegram.default.message', 'chat'),
     disableNotifications: flag,
     parseMode: textOr('HTML'),
     /** The timeout of one delivery attempt. If it is 0, `delivery.timeout` applies. */

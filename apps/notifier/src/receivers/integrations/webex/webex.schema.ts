@@ -1,5 +1,5 @@
 import { isSet, firstSet } from '../../settings/checks';
-import { httpConfigField, text, textOr, url } from '../../settings/field.schema';
+import { httpConfigField, text, textOrMessage, url } from '../../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../../settings/integration-settings.schema';
 
 /** Source: Alertmanager configuration, `webex_config`. */
@@ -8,7 +8,7 @@ export const webex = integrationSettings({
   fields: {
     httpConfig: httpConfigField,
     apiUrl: url,
-    message: textOr('{{ template "webex.default.message" . }}'),
+    message: textOrMessage('webex.default.message', 'chat'),
     roomId: text,
   },
   checks: ({ roomId, httpConfig }) => [

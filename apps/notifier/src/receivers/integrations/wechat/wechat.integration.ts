@@ -8,7 +8,8 @@ import { toDeliveryOutcome, parseJsonObject, RETRY_ALL, getStringProperty } from
 import { sendJson } from '../../sending/http.sender';
 import { loadSetting } from '../../sending/secret-file.loader';
 import { DELIVERED, type HttpAttempt, NotSent, rejected, retryable } from '../../sending/sender';
-import { type FieldRules, renderField, truncateBytes } from '../../templates/field-rules';
+import { type FieldRules, layOutWithTitle, renderField, truncateBytes } from '../../templates/field-rules';
+import { BOT_MARKDOWN, disableTags, PLAIN } from '../../templates/markup';
 import type { Rendering } from '../../templates/rendering';
 import type { WechatConfig } from './wechat.schema';
 
@@ -75,9 +76,12 @@ const CONTENT: FieldRules = { max: 2048, cut: truncateBytes };
 
 /** Builds the request body. Source: Alertmanager, `wechat`. */
 export function buildWechatMessage(config: WechatConfig, rendering: Rendering): object {
-  const content = renderField(rendering, config.message, CONTENT, 'body');
-  // A fallback message is plain text.
-  const messageType = rendering.fallback === null ? config.messageType : 'text';
+  // Even a text message can contain links in HTML.
+  const markup = config.messageType === 'markdown' ? BOT_MARKDOWN : { ...PLAIN, escape: disableTags };
+  const rules = { ...CONTENT, markup };
+  const laidOut = layOutWithTitle(rendering, config.message, rules);
+  const content = laidOut ?? renderField(rendering, config.message, rules, 'body');
+  const messageType = rendering.isPlainText(config.message) ? 'text' : config.messageType;
   const isMarkdown = messageType === 'markdown';
   return {
     text: { content: isMarkdown ? '' : content },

@@ -1,6 +1,6 @@
 import { quote } from '@tocsin/go/text/quote';
 import { atMostOne, firstSet, hasEither, isSet, ownOrGlobal } from '../../settings/checks';
-import { file, httpConfigField, secretText, text, textOr, url } from '../../settings/field.schema';
+import { file, httpConfigField, secretText, text, textOr, textOrMessage, url } from '../../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../../settings/integration-settings.schema';
 import { withTrailingSlash } from '../../settings/url.schema';
 
@@ -13,7 +13,7 @@ export const wechat = integrationSettings({
     apiSecret: secretText,
     apiSecretFile: file,
     corpId: text,
-    message: textOr('{{ template "wechat.default.message" . }}'),
+    message: textOrMessage('wechat.default.message', 'chat'),
     apiUrl: url,
     toUser: textOr('{{ template "wechat.default.to_user" . }}'),
     toParty: textOr('{{ template "wechat.default.to_party" . }}'),

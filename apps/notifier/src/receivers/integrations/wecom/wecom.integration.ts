@@ -3,7 +3,8 @@ import { type BotProtocol, sendToBot } from '../../sending/bot.sender';
 import { loadSetting } from '../../sending/secret-file.loader';
 import type { HttpAttempt } from '../../sending/sender';
 import { truncateBytes } from '../../templates/field-rules';
-import { type ChatMarkup, formatMarkdownLink, renderGroupChatMessage } from '../../templates/group-chat-message';
+import { type ChatMarkup, renderGroupChatMessage } from '../../templates/group-chat-message';
+import { BOT_MARKDOWN } from '../../templates/markup';
 import type { WeComConfig } from './wecom.schema';
 
 const PROTOCOL: BotProtocol = {
@@ -14,19 +15,15 @@ const PROTOCOL: BotProtocol = {
   isRateLimit: (code) => code === 45_009 || code === 45_033,
 };
 
-const MARKUP: ChatMarkup = {
-  heading: (title) => `### ${title}`,
-  link: formatMarkdownLink,
-  mention: (id) => `<@${id}>`,
-};
+const MARKUP: ChatMarkup = { ...BOT_MARKDOWN, heading: (title) => `### ${title}`, mention: (id) => `<@${id}>` };
 
 /** WeCom's limit for Markdown, in bytes of UTF-8. */
-const MAX_TEXT_BYTES = 4_096;
+const LIMIT = { max: 4_096, cut: truncateBytes };
 
 /** Posts to a bot of a WeCom group. Source: WeCom, "Group bot configuration". */
 export async function send(config: WeComConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
   const url = await loadSetting(config, 'webhookUrl');
-  const { text } = attempt.render((rendering) => renderGroupChatMessage(config, rendering, MARKUP));
-  const message = { msgtype: 'markdown', markdown: { content: truncateBytes(text, MAX_TEXT_BYTES) } };
+  const { text } = attempt.render((rendering) => renderGroupChatMessage(config, rendering, MARKUP, LIMIT));
+  const message = { msgtype: 'markdown', markdown: { content: text } };
   return sendToBot(attempt, PROTOCOL, url, message);
 }

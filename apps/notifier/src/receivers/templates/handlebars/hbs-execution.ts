@@ -2,7 +2,7 @@ import { findSimilarName } from '@tocsin/common/errors/input-errors';
 import type { ValueMap } from '@tocsin/go/maps';
 import Handlebars from 'handlebars';
 import { type Helper, OPTIONS } from './hbs-helpers';
-import { hasName, isEmpty, MAX_LENGTH, toText } from './hbs-values';
+import { hasName, HbsHtml, isEmpty, MAX_LENGTH, toText } from './hbs-values';
 
 /** An error in a Handlebars template. Its message starts with the position. */
 class HbsTemplateError extends Error {
@@ -42,6 +42,12 @@ export class HbsExecution {
     const text = toText(value);
     if (typeof value !== 'string') this.budget.countCharacters(text.length);
     return text;
+  }
+
+  /** As `write`, for a value that Handlebars is going to escape. */
+  writeEscaped(value: unknown): string | HbsHtml {
+    const text = this.write(value);
+    return value instanceof HbsHtml ? value : text;
   }
 }
 
@@ -131,7 +137,7 @@ export function wrapHelper(name: string, helper: Helper, execution: HbsExecution
     budget.countCharacters(RESULT_LENGTHS[name]?.(values) ?? 0);
     const result = applyHelper(name, helper, values, hash, formatPosition(loc));
     if (name === 'json') execution.json = result;
-    if (typeof result === 'string') budget.countCharacters(result.length);
+    if (typeof result === 'string' || result instanceof HbsHtml) budget.countCharacters(String(result).length);
     if (fn === undefined || hasContentOnly) return result;
     return isEmpty(result) ? inverse?.(this) : fn(this);
   };
@@ -218,7 +224,7 @@ class HbsCompiler extends JavaScriptCompiler {
   }
 
   override appendEscaped(): void {
-    this.push([`${EXECUTION}.write(`, this.popStack(), ')']);
+    this.push([`${EXECUTION}.writeEscaped(`, this.popStack(), ')']);
     super.appendEscaped();
   }
 }

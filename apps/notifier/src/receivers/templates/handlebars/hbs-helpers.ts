@@ -1,8 +1,19 @@
 import type { ValueMap } from '@tocsin/go/maps';
-import { markdownText, slackText, teamsText } from '../field-rules';
+import { markdownText, teamsText } from '../field-rules';
 import { httpUrl } from '../links';
+import { HTML, type Markup, slackText } from '../markup';
 import { formatInZone } from './date-format';
-import { DATE_FORMAT, HbsDuration, HbsTime, isEmpty, toNumber, listPairs, toLimitedJson, toText } from './hbs-values';
+import {
+  DATE_FORMAT,
+  HbsDuration,
+  HbsHtml,
+  HbsTime,
+  isEmpty,
+  toNumber,
+  listPairs,
+  toLimitedJson,
+  toText,
+} from './hbs-values';
 
 /**
  * A template helper. `this` holds its named arguments, such as `format="HH:mm"`. It throws if an argument is invalid.
@@ -54,6 +65,20 @@ export const HELPERS: Readonly<Record<string, Helper>> = {
   },
   duration: (ms) => (isAbsent(ms) ? '' : new HbsDuration(requireNumber(ms, 'duration')).toString()),
 };
+
+/** Creates the helpers that escape a text and format it in the markup of the field that is being rendered. */
+export function createMarkupHelpers(getMarkup: () => Markup): Record<string, Helper> {
+  const escape = (text: unknown): string => getMarkup().escape(toText(text));
+  const finish = (text: string): unknown => (getMarkup() === HTML ? new HbsHtml(text) : text);
+  return {
+    escape: (text) => finish(escape(text)),
+    bold: (text) => finish(getMarkup().bold(escape(text))),
+    link(label, target) {
+      const url = httpUrl(toText(target));
+      return finish(url === '' ? escape(label) : getMarkup().link(escape(label), url));
+    },
+  };
+}
 
 function isAbsent(value: unknown): boolean {
   return value == null || value === '';

@@ -4,19 +4,22 @@ import Handlebars from 'handlebars';
 import { toNotificationFacts } from '../examples';
 import type { TemplateData } from '../go-template-data';
 import { getBuiltInTemplates } from '../go-templates';
+import { HTML, PLAIN } from '../markup';
 import { NotificationFacts } from '../notification-facts';
 import { readJsonValue } from '../render-value';
-import type { Rendered, TemplateForm, TemplateRun, Templates } from '../templates';
+import type { MessageFormat, Rendered, TemplateForm, TemplateRun, Templates } from '../templates';
 import { type HbsData, toHbsData } from './hbs-data';
 import { type HbsPartial, toHandlebarsSource, WEBHOOK_PAYLOAD } from './hbs-defaults';
 import { wrapHelper, hbsErrorText, HbsExecution, limitBlocks, syntaxLimitError, useHbsCompiler } from './hbs-execution';
-import { HELPERS } from './hbs-helpers';
+import { createMarkupHelpers, HELPERS } from './hbs-helpers';
+import { LAYOUTS } from './hbs-layouts';
+import { renderWithMessage } from './hbs-message';
 import { MAX_LENGTH } from './hbs-values';
 
 /** The size of the compiled template cache. It needs a bound because templated URLs in files can change at any time. */
 const MAX_COMPILED = 5_000;
 
-type Run = (data: HbsData) => string;
+type Run = (data: object) => string;
 
 /** Handlebars templates. Unknown names are errors, prototypes are not accessible, and only our own helpers exist. */
 export class HbsTemplates implements Templates {
@@ -27,6 +30,8 @@ export class HbsTemplates implements Templates {
     html: memoize(MAX_COMPILED, (source: string) => this.compile(source, 'html')),
   };
   private readonly execution = new HbsExecution();
+  /** The markup of the field that is being rendered. */
+  private markup = PLAIN;
 
   constructor(
     private readonly files: readonly HbsPartial[],
@@ -34,14 +39,18 @@ export class HbsTemplates implements Templates {
     /** Renders the settings that still have their default. */
     private readonly go: Templates = getBuiltInTemplates().go,
   ) {
-    const own = files.map(({ name, text }) => ({ name, text: withoutLastLineBreak(text), srcName: `${name}.hbs` }));
+    const own = [...LAYOUTS, ...files].map(({ name, text }) => ({
+      name,
+      text: withoutLastLineBreak(text),
+      srcName: `${name}.hbs`,
+    }));
     const partials = [WEBHOOK_PAYLOAD, ...own];
     this.engines = { text: this.engineWith(partials, 'text'), html: this.engineWith(partials, 'html') };
   }
 
   private engineWith(partials: readonly (HbsPartial & PrecompileOptions)[], form: TemplateForm): Engine {
     const engine = Handlebars.create();
-    for (const [name, helper] of Object.entries(HELPERS)) {
+    for (const [name, helper] of Object.entries({ ...HELPERS, ...createMarkupHelpers(() => this.markup) })) {
       engine.registerHelper(name, wrapHelper(name, helper, this.execution));
     }
     limitBlocks(engine, this.execution);
@@ -81,9 +90,9 @@ export class HbsTemplates implements Templates {
     );
     const limited =
       (form: TemplateForm) =>
-      (source: string): Rendered => {
+      (source: string, format?: MessageFormat): Rendered => {
         const error = syntaxLimitError(source);
-        return error === null ? run[form](source) : { ok: false, error };
+        return error === null ? run[form](source, format) : { ok: false, error };
       };
     return { text: limited('text'), html: limited('html') };
   }
@@ -97,17 +106,19 @@ export class HbsTemplates implements Templates {
     compiled: (source: string, form: TemplateForm) => Run,
     prepareGo: () => TemplateRun,
   ): TemplateRun {
-    const data = toHbsData(facts, this.nowMs());
+    let data: HbsData | undefined;
+    const getData = (): HbsData => (data ??= toHbsData(facts, this.nowMs()));
     let goRun: TemplateRun | undefined;
-    const render = (setting: string, form: TemplateForm): Rendered => {
+    const render = (setting: string, form: TemplateForm, format: MessageFormat = {}): Rendered => {
       const source = toHandlebarsSource(setting, this.files);
-      if (source !== null) return this.execute(compiled(source, form), data, source);
-      goRun ??= prepareGo();
-      return goRun[form](setting);
+      if (source === null) return (goRun ??= prepareGo())[form](setting);
+      const run = compiled(source, form);
+      this.markup = form === 'html' ? HTML : (format.markup ?? PLAIN);
+      return renderWithMessage(facts, getData, format, (input) => this.execute(run, input, source));
     };
     return {
-      text: (source) => render(source, 'text'),
-      html: (source) => render(source, 'html'),
+      text: (source, format) => render(source, 'text', format),
+      html: (source, format) => render(source, 'html', format),
       value: (source) => {
         if (!source.includes('{{')) return { ok: true, value: readJsonValue(source) };
         if (toHandlebarsSource(source, this.files) === null) return null;
@@ -117,7 +128,7 @@ export class HbsTemplates implements Templates {
     };
   }
 
-  private execute(run: Run, data: HbsData, source: string): Rendered {
+  private execute(run: Run, data: object, source: string): Rendered {
     this.execution.start();
     try {
       const text = run(data);
@@ -132,7 +143,7 @@ export class HbsTemplates implements Templates {
    * Compiles a template lazily. Handlebars parses it on the first run, so the returned function throws syntax errors.
    */
   private compile(source: string, form: TemplateForm): Run {
-    const template = this.engines[form].compile<HbsData>(source, this.options(form));
+    const template = this.engines[form].compile<object>(source, this.options(form));
     return (data) => template(data, NO_PROTOTYPES);
   }
 
@@ -148,7 +159,14 @@ export class HbsTemplates implements Templates {
   }
 }
 
-const HELPER_NAMES = [...Object.keys(HELPERS), 'if', 'unless', 'with', 'each', 'lookup'];
+const HELPER_NAMES = [
+  ...Object.keys({ ...HELPERS, ...createMarkupHelpers(() => PLAIN) }),
+  'if',
+  'unless',
+  'with',
+  'each',
+  'lookup',
+];
 
 const KNOWN_HELPERS = {
   ...Object.fromEntries(HELPER_NAMES.map((name) => [name, true])),

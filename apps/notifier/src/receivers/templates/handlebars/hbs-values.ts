@@ -48,6 +48,19 @@ export class HbsDuration {
   }
 }
 
+/** HTML that a helper has built. Handlebars doesn't escape a value that has `toHTML`. */
+export class HbsHtml {
+  constructor(private readonly html: string) {}
+
+  toHTML(): string {
+    return this.html;
+  }
+
+  toString(): string {
+    return this.html;
+  }
+}
+
 /** A key that only label sets wrapped by `emptyIfMissing` appear to have. Templates may look up any name in them. */
 const HAS_ALL_NAMES = Symbol('has all names');
 
@@ -71,7 +84,7 @@ export function isEmpty(value: unknown): boolean {
 export function toText(value: unknown): string {
   if (value == null) return '';
   if (typeof value !== 'object') return String(value);
-  if (value instanceof HbsTime || value instanceof HbsDuration) return value.toString();
+  if (value instanceof HbsTime || value instanceof HbsDuration || value instanceof HbsHtml) return value.toString();
   if (Array.isArray(value)) return value.map(toText).join(', ');
   if (HAS_ALL_NAMES in value) return listPairs(value).map(toText).join(', ');
   const { name, value: own, title } = value as ValueMap;

@@ -1,0 +1,49 @@
+// Decides which settings get a part of Tocsin's message (ADR 64).
+import { labelValue } from '@tocsin/labels/label-set';
+import { isUrgentSeverity } from '@tocsin/labels/severity';
+import { listCalledTemplates } from './default-templates';
+import type { DefaultText, Layout, MessageLine } from './default-text';
+import type { Message } from './message';
+import type { NotificationFacts } from './notification-facts';
+import type { TemplateLibrary, Templates } from './templates';
+
+/** The template engines of a configuration. */
+export interface MessageEngines extends TemplateLibrary {
+  /** The one that the receiver uses. */
+  readonly own: Templates;
+}
+
+/** Returns whether a setting that was left out gets Tocsin's message. */
+export function getsMessage(
+  { name, part, receivers }: DefaultText,
+  { notification }: NotificationFacts,
+  { own, go, handlebars }: MessageEngines,
+): boolean {
+  const isWanted = receivers === 'all' || (receivers === 'handlebars' && own === handlebars);
+  if (!isWanted && !notification.isForPerson) return false;
+  // Some bodies repeat the subject, but a user who redefines it means to change only the title.
+  const names = listCalledTemplates(name).filter((called) => !isLayout(part) || called !== '__subject');
+  return own.ownText?.(name) === undefined && names.every((called) => go.ownText?.(called) === undefined);
+}
+
+export function isLayout(part: Layout | MessageLine): part is Layout {
+  return !(part in MESSAGE_LINES);
+}
+
+/** The colors of attachments in Slack and Mattermost. */
+export const COLORS = { red: 'danger', amber: 'warning', blue: '#439fe0', green: 'good', gray: '#808080' };
+
+/** Returns each part of a message that needs no layout, as plain text. */
+export const MESSAGE_LINES: Readonly<Record<MessageLine, (message: Message, facts: NotificationFacts) => string>> = {
+  title: ({ title }) => title,
+  subject: ({ subject }) => subject,
+  lockScreen: ({ title, preview }) => `${title}. ${preview}`,
+  sender: () => 'Tocsin',
+  color: ({ color }) => COLORS[color],
+  // This equals the Go template `ntfy.default.priority`, which is too slow for a very large group.
+  priority(_, { firing }) {
+    const severities = firing.map(({ labels }) => labelValue(labels, 'severity'));
+    if (severities.some(isUrgentSeverity)) return 'urgent';
+    return severities.every((severity) => severity === 'info') ? 'low' : 'high';
+  },
+};
