@@ -25,7 +25,14 @@ export type Mode = 'embedded' | 'redis';
 const FOLDER = 'test/saved-state';
 
 /** Names of stored fields that were added after release 0.5.0. A renamed field does not belong here. */
-const ADDED_FIELDS: ReadonlySet<string> = new Set(['failover', 'failures', 'timeouts', 'unfinished']);
+const ADDED_FIELDS: ReadonlySet<string> = new Set([
+  'failover',
+  'failures',
+  'timeouts',
+  'unfinished',
+  'deferred',
+  'missedRecipients',
+]);
 
 /** Names of optional fields that all versions write, and that the recorded states happen to lack. */
 const RARE_FIELDS: ReadonlySet<string> = new Set(['muted', 'returnsAtMs', 'suppression']);

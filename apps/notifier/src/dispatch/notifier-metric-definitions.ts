@@ -130,6 +130,10 @@ export const notifierMetrics = {
     'Integrations whose last ten attempts on this notifier failed.',
     ['integration'],
   ),
+  rejectedRecipients: counter(
+    'tocsin_email_recipients_rejected_total',
+    'Recipients that did not get an email that the mail server accepted for others.',
+  ),
   fallbackMessages: counter('tocsin_fallback_messages_total', 'Fallback messages sent because a template failed.', [
     'integration',
   ]),

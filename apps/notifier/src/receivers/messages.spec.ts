@@ -137,8 +137,7 @@ async function send(kind: Service, notification: Notification, setup: Setup = {}
 function email(notification: Notification, { entry, language = 'go', library = builtIn }: Setup = {}) {
   const config = configOf('email', { to: 'a@x.test', from: 'b@x.test', smarthost: 'x.test:25', ...entry });
   const facts = new NotificationFacts(notification, 'team', 'http://tocsin.test');
-  const origin = { nowMs: END_MS, hostname: 'h' };
-  const result = renderMessage(facts, library[language], (one) => buildEmail(config, one, origin), null, library);
+  const result = renderMessage(facts, library[language], (one) => buildEmail(config, one, END_MS), null, library);
   if (!result.ok || !result.message.ok) throw new Error(JSON.stringify(result));
   expect(result.fallbackReason).toBeNull();
   const [text = '', html = ''] = result.message.parts.map(({ body }) => body.toString());

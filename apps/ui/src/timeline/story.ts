@@ -114,6 +114,7 @@ class StoryTeller {
     else if (event.kind === 'verdict') this.addDecision(event, atMs);
     else if (event.kind === 'delivered') this.addDelivery(event, atMs);
     else if (event.kind === 'attempt' || isFailedNotification(event)) this.addFailure(event, atMs);
+    else if (event.kind === 'warning') this.addMissedRecipients(event, atMs);
     else if (event.kind === 'acknowledgement') this.addAcknowledgement(event, atMs);
     else if (event.kind === 'rejected') this.push(atMs, 'failed', 'Rejected', { detail: toSentence(event.message) });
   }
@@ -164,6 +165,13 @@ class StoryTeller {
     if (suppression === '') this.push(atMs, 'waiting', 'No longer suppressed');
     else if (by === undefined) this.push(atMs, 'suppressed', capitalize(verb), { action: words.join(' ') });
     else this.push(atMs, 'suppressed', 'Silenced', { action: `by ${by}`, ...(comment && { quote: comment }) });
+  }
+
+  /** Adds the addresses that an email missed, but not again for each reminder. */
+  private addMissedRecipients({ detail = {} }: TimelineEvent, atMs: number): void {
+    const addresses = String(detail['addresses']);
+    if (this.entries.some(({ subject }) => subject === addresses)) return;
+    this.push(atMs, 'failed', addresses, { action: 'did not get the email', detail: String(detail['error']) });
   }
 
   private addDelivery(event: TimelineEvent, atMs: number): void {

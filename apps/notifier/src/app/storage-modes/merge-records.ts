@@ -5,11 +5,13 @@ import {
   type DeliveredNotification,
   NO_RECORD,
   type NotificationRecord,
+  withoutDeferred,
 } from '../../storage/notifications/notification-record';
 
-/** Returns the record without its pending notification. The next flush creates a new one if it is still needed. */
+/** Returns the record without what is still to be sent. The next flush creates a new notification if one is needed. */
 export function withoutPending(record: NotificationRecord): NotificationRecord {
-  return record.pending === null && !record.isCancelled ? record : { ...record, pending: null, isCancelled: false };
+  const isIdle = record.pending === null && !record.isCancelled;
+  return withoutDeferred(isIdle ? record : { ...record, pending: null, isCancelled: false });
 }
 
 /**

@@ -104,8 +104,8 @@ export class RetireGroupsService {
  * it. And if the route were restored later, the leftover escalation would resume and skip its first steps.
  */
 function retireRecords(records: GroupRecords | undefined, nowMs: number): RecordChange[] {
-  return [...(records ?? [])].flatMap(([integration, { escalation, ...record }]) => {
-    if (record.pending === null && escalation === undefined) return [];
+  return [...(records ?? [])].flatMap(([integration, { escalation, deferred, ...record }]) => {
+    if (record.pending === null && deferred === undefined && escalation === undefined) return [];
     const retired: NotificationRecord =
       escalation === undefined
         ? { ...record, pending: null }

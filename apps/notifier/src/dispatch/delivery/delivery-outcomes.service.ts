@@ -11,6 +11,7 @@ import type {
 import { ActiveDispatch } from '../active-dispatch';
 import { planOnCallFlush, toEarlyFlushEntry } from '../groups';
 import type { ClaimedDelivery } from './claimed-delivery';
+import { addMissedRecipients } from './deferred-email';
 import { type Delivery, DeliveryReportService } from './delivery-report.service';
 import { OutcomeRecorder } from './outcome-recorder.service';
 import { applyDelivery, applyUnconfirmedAttempt, type DeliveryStep, setFailover } from './record-transitions';
@@ -48,17 +49,20 @@ export class DeliveryOutcomesService {
     { claim, record, integration }: ClaimedDelivery,
     delivery: Delivery<NotifiedAlert>,
     alerts: readonly NotifiedAlert[],
-    { fallbackReason, receiverData, redirectedTo }: Delivered,
+    { fallbackReason, receiverData, redirectedTo, missedRecipients = [] }: Delivered,
   ): Promise<void> {
     const { clock, report } = this;
     const { pending } = delivery;
     const nowMs = clock.nowMs();
     report.delivered(delivery, alerts, fallbackReason ?? null, nowMs);
     if (redirectedTo !== undefined) report.redirected(delivery, redirectedTo, nowMs);
+    report.recipientsNotAccepted(delivery, missedRecipients, nowMs);
     let isRecorded = false;
     try {
-      const update = (current: NotificationRecord) =>
-        applyDelivery(current, pending, nowMs, receiverData, record.lastNotified, fallbackReason);
+      const update = (current: NotificationRecord) => {
+        const next = applyDelivery(current, pending, nowMs, receiverData, record.lastNotified, fallbackReason);
+        return addMissedRecipients(next, { ...pending, alerts }, record.lastNotified, missedRecipients, nowMs);
+      };
       isRecorded = (await this.recorder.recordAccepted(claim, record, pending, update)) === 'held';
     } finally {
       if (!isRecorded) report.metrics.all.unrecorded.inc({ integration: integration.kind });
@@ -119,7 +123,8 @@ export class DeliveryOutcomesService {
     const { report } = this;
     // Schedule the flush before removing the notification from the record, so that a crash in between loses nothing.
     if (step.kind === 'interrupted') await this.flushAgain(claim.id, step.pending, nowMs);
-    const result = await this.recorder.tryWrite(claim, record, step.next, { unchanged: null, changed: nowMs });
+    const due = { unchanged: step.next.deferred?.retryAtMs ?? null, changed: nowMs };
+    const result = await this.recorder.tryWrite(claim, record, step.next, due);
     if (result !== 'written') return this.release(claim, nowMs);
     if (step.kind === 'interrupted') {
       const delivery = { integration, groupId: claim.id, pending: step.pending, previous: record.lastNotified };

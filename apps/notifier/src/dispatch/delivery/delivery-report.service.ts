@@ -9,6 +9,11 @@ import { type FailedOutcome, isShortRateLimit } from '../../storage/notification
 import type { FailureReason } from '../../storage/notifications/failure-reason';
 import type { Integration } from '../../storage/notifications/integration';
 import {
+  formatMissedAddresses,
+  formatMissedErrors,
+  type MissedRecipient,
+} from '../../storage/notifications/missed-recipients';
+import {
   type AlertReference,
   type DeliveredNotification,
   isNotifiedAsFiring,
@@ -44,6 +49,8 @@ export class DeliveryReportService {
   private readonly attemptFailures = new Map<string, string>();
   private readonly permanentFailures = new Map<string, string>();
   private readonly templateErrors = new Map<string, string>();
+  /** The addresses that were last logged as missed, for each integration. */
+  private readonly missedAddresses = new Map<string, string>();
   private readonly redirectWarnedAtMsByIntegration = new Map<string, number>();
 
   constructor(
@@ -150,6 +157,42 @@ export class DeliveryReportService {
     this.log[level]('Notify for alerts failed', { ...toLogFields(delivery, attempts), err: error });
     const message = `notification to ${describeIntegration(integration.key)} failed (${pending.reason}): ${error}`;
     this.record(delivery, nowMs, 'failed', message, { attempts, failure: reason });
+  }
+
+  /** Reports the recipients that a mail server rejected or deferred when it accepted an email for the others. */
+  recipientsNotAccepted(delivery: Delivery, recipients: readonly MissedRecipient[], nowMs: number): void {
+    const { key } = delivery.integration;
+    if (recipients.length === 0) return void this.missedAddresses.delete(key);
+    const rejected = recipients.filter(({ isDeferred }) => !isDeferred);
+    const deferred = recipients.filter(({ isDeferred }) => isDeferred);
+    this.recipientsMissed(delivery, rejected, nowMs);
+    if (deferred.length === 0) return;
+    const message = `notification to ${describeIntegration(key)} is retried for ${formatMissedAddresses(deferred)}: ${formatMissedErrors(deferred)}`;
+    this.record(delivery, nowMs, 'system', message, {});
+  }
+
+  /** Reports that a retry has delivered an email to these deferred recipients, if there are any. */
+  recipientsAccepted(delivery: Delivery, recipients: readonly MissedRecipient[], nowMs: number): void {
+    if (recipients.length === 0) return;
+    const message = `notification to ${describeIntegration(delivery.integration.key)} has now been delivered to ${formatMissedAddresses(recipients)}`;
+    this.record(delivery, nowMs, 'system', message, {});
+  }
+
+  /** Warns that these recipients, if there are any, won't get an email that others have. */
+  recipientsMissed(delivery: Delivery, recipients: readonly MissedRecipient[], nowMs: number): void {
+    if (recipients.length === 0) return;
+    const { integration, pending } = delivery;
+    const addresses = formatMissedAddresses(recipients);
+    const error = formatMissedErrors(recipients);
+    this.metrics.all.rejectedRecipients.inc(recipients.length);
+    const level = isNew(this.missedAddresses, integration, addresses) ? 'warn' : 'debug';
+    this.log[level]('Mail server rejected some recipients; the others got the email', {
+      ...toLogFields(delivery, pending.attempts + 1),
+      addresses,
+      err: error,
+    });
+    const message = `notification to ${describeIntegration(integration.key)} was not delivered to ${addresses}: ${error}`;
+    this.record(delivery, nowMs, 'warning', message, { addresses, error });
   }
 
   /** Warns that a redirect may have discarded a delivered notification, at most once an hour for each integration. */

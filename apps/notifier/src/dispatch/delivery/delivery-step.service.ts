@@ -7,6 +7,7 @@ import { isPageQueued } from '../../storage/notifications/delivery';
 import { isHistoryLost, type NotificationRecord } from '../../storage/notifications/notification-record';
 import { ActiveDispatch } from '../active-dispatch';
 import { AttemptDeliveryService } from './attempt-delivery.service';
+import { DeferredEmailService } from './deferred-email.service';
 import { type AdmittedDelivery, DeliveryGates } from './delivery-gates.service';
 import { DeliveryOutcomesService } from './delivery-outcomes.service';
 import { FailoverService } from './failover.service';
@@ -25,6 +26,7 @@ export class DeliveryStepService {
     private readonly gates: DeliveryGates,
     private readonly failover: FailoverService,
     private readonly attempts: AttemptDeliveryService,
+    private readonly deferredEmails: DeferredEmailService,
     private readonly outcomes: DeliveryOutcomesService,
     private readonly clock: Clock,
   ) {
@@ -64,6 +66,11 @@ export class DeliveryStepService {
       this.startedAtMs,
       isPageQueued(record, integration.limits, fullAtMs) ? Infinity : gates.heldBackUntilMs(claim.partition),
     );
+    if (record.deferred !== undefined) {
+      if (step.kind === 'nothing') return this.deferredEmails.retry(claimed, record.deferred);
+      // The retries end before a newer email is sent, so that not even a crash lets the older one follow it.
+      if (step.kind === 'send') return this.deferredEmails.giveUp(claimed, record.deferred);
+    }
     if (step.kind === 'nothing') return outcomes.release(claim, null);
     if (step.kind === 'send') {
       return integration.takesOnlyPages ? attempts.attemptIfOpen(claimed, step) : attempts.attempt(claimed, step);

@@ -136,7 +136,7 @@ export class OutcomeRecorder {
     for (;;) {
       const next = update(current);
       const nowMs = this.clock.nowMs();
-      const due = { unchanged: next.pending === null ? null : nowMs, changed: nowMs };
+      const due = { unchanged: next.pending === null ? (next.deferred?.retryAtMs ?? null) : nowMs, changed: nowMs };
       const result = await this.tryWrite(claim, current, next, isHeld ? due : null);
       if (result === 'written') {
         if (isHeld) return 'held';

@@ -170,7 +170,11 @@ export function applyDelivery(
   if (lastNotified !== null && !isBefore(lastNotified, sequence, nowMs)) {
     return applyOvertakenDelivery(next, lastNotified, delivered, nowMs);
   }
-  const { fallbackReason: _, ...plain } = toDeliveredNotification(delivered, lastNotified, nowMs, receiverData);
+  const {
+    fallbackReason: _,
+    missedRecipients: __,
+    ...plain
+  } = toDeliveredNotification(delivered, lastNotified, nowMs, receiverData);
   const notified = fallbackReason === undefined ? plain : { ...plain, fallbackReason };
   // Another notifier, which is or was in outage mode, may have notified the receiver during this attempt.
   const hasOverlapped = lastNotified !== null && isLater(lastNotified, previous);

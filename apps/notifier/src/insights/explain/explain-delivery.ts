@@ -6,6 +6,7 @@ import { findRuleAlert, getFiresAtMs } from '../../ingest/evaluator-client/rule-
 import { describeFlapping } from '../../on-call/escalations/escalation-text';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
 import { countRecentFirings } from '../../storage/alerts/recent-firings';
+import { formatMissedAddresses, formatMissedErrors } from '../../storage/notifications/missed-recipients';
 import {
   type AcknowledgementSummary,
   type DeliveredNotification,
@@ -41,10 +42,28 @@ export function explainDelivery(
   integration: IntegrationTrace,
 ): DeliveryExplanation {
   const { alert, nowMs } = explanation;
-  const described = describeDelivery(explanation, group, integration);
+  const usual = describeDelivery(explanation, group, integration);
+  // An explanation for a later time quotes the current one, which has the warning already.
+  const described = explanation.later === null ? addMissedRecipients(usual, integration) : usual;
   const delivery = integration.isShadow ? { ...described, sentence: toWouldHave(described.sentence) } : described;
   const hint = alert === null ? '' : describeFlapping('The alert', countRecentFirings(alert, nowMs));
   return hint === '' ? delivery : { ...delivery, sentence: sentence`${delivery.sentence} ${hint}` };
+}
+
+/** Adds a warning if the last email was delivered, but not to all of its recipients. */
+function addMissedRecipients(delivery: DeliveryExplanation, { record }: IntegrationTrace): DeliveryExplanation {
+  const missed = record.lastNotified?.missedRecipients;
+  if (delivery.state !== 'notified' || missed === undefined) return delivery;
+  const addresses = formatMissedAddresses(missed);
+  const error = formatMissedErrors(missed);
+  const retry = record.deferred
+    ? sentence` Deferred addresses are retried until ${{ atMs: record.deferred.notification.deadlineMs }}.`
+    : '';
+  return {
+    ...delivery,
+    sentence: sentence`${delivery.sentence} The mail server did not accept ${addresses}${{ error }}.${retry}`,
+    hint: toHint(sentence`emailed to everyone except ${addresses}`),
+  };
 }
 
 function describeDelivery(

@@ -26,6 +26,7 @@ const DELIVERY_KINDS: readonly TimelineKind[] = [
   'received',
   'verdict',
   'attempt',
+  'warning',
   'delivered',
   'failed',
   'acknowledgement',

@@ -1,5 +1,6 @@
 import type { RateLimit } from '@tocsin/common/time/token-bucket';
 import type { FailureReason } from './failure-reason';
+import type { MissedRecipient } from './missed-recipients';
 import { isUntried, type NotificationRecord, type PendingNotification, type ReceiverData } from './notification-record';
 
 /** The limits on an integration's delivery attempts, from its own or the global `delivery:` section (Tocsin only). */
@@ -99,6 +100,8 @@ export interface Delivered {
   kind: 'delivered';
   /** If a fallback message was sent, the error from the template or from the receiver that rejected the original. */
   fallbackReason?: string;
+  /** The recipients of an email that the server didn't accept. Absent if there are none. */
+  missedRecipients?: readonly MissedRecipient[];
   /** State for the next notification, such as a Slack thread ID. If absent, the stored state is kept. */
   receiverData?: ReceiverData;
   /**
@@ -113,6 +116,8 @@ interface Failure {
   message: string;
   /** The request was sent, but no response came: the receiver may have accepted the notification. */
   mayBeDelivered?: true;
+  /** Why each address of `Notification.onlyTo` wasn't accepted. Absent if the attempt failed for another reason. */
+  missedRecipients?: readonly MissedRecipient[];
 }
 
 /** Maximum wait that a receiver can request. A longer one would delay urgent notifications too much. */

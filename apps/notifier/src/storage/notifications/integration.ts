@@ -115,6 +115,8 @@ export interface Notification extends Pick<
   readonly shiftMessage?: { readonly subject: string; readonly body: string };
   /** Send the fallback message, without rendering templates: they may be why earlier attempts never finished. */
   readonly useFallback?: true;
+  /** Send the email only to these addresses, because the other recipients have it already. */
+  readonly onlyTo?: readonly string[];
 }
 
 /**

@@ -139,14 +139,26 @@ export function startOfHour(ms: number): number {
 /** Counts delivered and failed notifications by integration and hour. `events` must be ordered newest first. */
 export function countNotificationsByHour(events: readonly TimelineEvent[]): IntegrationHistory[] {
   const outcomesByIntegration = Map.groupBy(events.filter(isOutcome), ({ integration }) => integration ?? '');
+  const warnings = events.filter(({ kind }) => kind === 'warning');
+  const warningsByIntegration = Map.groupBy(warnings, ({ integration }) => integration);
   return Array.from(outcomesByIntegration, ([integration, own]) => {
     const fallbacks = own.filter((one) => one.detail?.['fallbackReason'] !== undefined && !isTestNotification(one));
     const last = fallbacks[0] && {
       at: formatRfc3339Millis(fallbacks[0].atMs),
       error: String(fallbacks[0].detail?.['fallbackReason']),
     };
-    return { integration, ...summarizeOutcomes(own), fallback: last ? { sent: fallbacks.length, ...last } : null };
+    const [warning] = warningsByIntegration.get(integration) ?? [];
+    return {
+      integration,
+      ...summarizeOutcomes(own),
+      fallback: last ? { sent: fallbacks.length, ...last } : null,
+      ...(warning && { missedRecipients: toMissedRecipients(warning) }),
+    };
   });
+}
+
+function toMissedRecipients({ atMs, detail = {} }: TimelineEvent): NonNullable<IntegrationHistory['missedRecipients']> {
+  return { at: formatRfc3339Millis(atMs), addresses: String(detail['addresses']), error: String(detail['error']) };
 }
 
 /** Counts the notifications that escalation policies sent, by the receiver that has the policy and by hour. */

@@ -48,6 +48,7 @@ export function DeliveryProblems({ failed, receiversByName }: Props) {
     ...notifications.filter((one) => !hasEnded(one)).map(renderFailed),
     ...receivers.flatMap((receiver) => renderFailing(receiver, listed)),
     ...notifications.filter(hasEnded).map(renderFailed),
+    ...receivers.flatMap(renderMissedRecipients),
     ...receivers.flatMap(renderFallbacks),
   ];
   if (rows.length === 0) return null;
@@ -88,6 +89,28 @@ function renderFailing(receiver: ReceiverStatus, listed: ReadonlySet<string>): R
       href={formatReceiverAddress(name)}
     />,
   ];
+}
+
+/** Names the addresses that a mail server last rejected while it accepted the email for others. */
+function renderMissedRecipients({ name, integrations }: ReceiverStatus): ReactElement[] {
+  return integrations.flatMap(({ integration, history }) => {
+    if (!history?.missedRecipients) return [];
+    const { at, addresses, error } = history.missedRecipients;
+    return (
+      <ProblemRow
+        key={`missed ${integration}`}
+        tone="warning"
+        title={`${addresses} did not get an email`}
+        note={name}
+        detail={
+          <>
+            The other recipients got it. Last rejected at <ClockTime at={at} />: {error}
+          </>
+        }
+        href={formatReceiverAddress(name)}
+      />
+    );
+  });
 }
 
 /** Says that Tocsin sent built-in fallback messages, and shows the reason for the last one. */

@@ -156,6 +156,11 @@ function IntegrationRow({ integration }: { integration: IntegrationStatus }) {
           Rate limited until <ClockTime at={pausedUntil} seconds />
         </div>
       )}
+      {history?.missedRecipients && (
+        <div className="warning">
+          Not delivered to {history.missedRecipients.addresses} at <ClockTime at={history.missedRecipients.at} />
+        </div>
+      )}
       {lastAttempt?.outcome === 'failed' && <div className="error">{lastAttempt.error}</div>}
     </>
   );

@@ -80,15 +80,24 @@ function explainIntegration(group: PastGroup, key: string): DeliveryExplanation 
     const error = getFailureReason(last);
     return asFailing`Not delivered: an attempt failed at ${at}${{ error }}.`;
   }
+  const missed = describeMissedRecipients(own, last);
   const resolved = (last.detail?.['resolved'] ?? []) as readonly string[];
   if (resolved.includes(group.alert.fingerprint)) {
-    return asNotified`Resolved notification sent at ${at}.`;
+    return asNotified`Resolved notification sent at ${at}.${missed}`;
   }
   const first = own.findLast(({ kind }) => kind === 'delivered') ?? last;
   const times = first === last ? sentence`${at}` : sentence`${{ atMs: first.atMs }}, and last at ${at}`;
   const reason = group.explanation.isFiring ? describeBlocker(group) : null;
-  if (reason === null) return asNotified`Notified at ${times}.`;
+  if (reason === null) return asNotified`Notified at ${times}.${missed}`;
   return asSuppressed`Notified at ${times}, but not again: ${reason}.`;
+}
+
+/** Returns a sentence about the addresses that a delivered email missed, or '' if it missed none. */
+function describeMissedRecipients(events: PastGroup['events'], delivered: PastGroup['events'][number]): string {
+  const sequence = delivered.detail?.['sequence'];
+  const warnings = events.filter(({ kind, detail }) => kind === 'warning' && detail?.['sequence'] === sequence);
+  const addresses = warnings.map(({ detail }) => detail?.['addresses']).join(', ');
+  return addresses === '' ? '' : ` The mail server did not accept ${addresses}.`;
 }
 
 function explainUnsent(group: PastGroup, key: string | null): DeliveryExplanation {
