@@ -1,5 +1,5 @@
-// Checks that each project declares exactly the packages that it imports. `--fix` (`npm run sync-packages`) updates the projects'
-// package.json files and package-lock.json instead.
+// Checks that each project declares the packages that it imports, at the versions that the root pins, which Knip doesn't
+// check. `--fix` (`npm run sync-packages`) updates the projects' package.json files and package-lock.json instead.
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import rootManifest from '../package.json' with { type: 'json' };
 import { deriveDependencies, describeDifferences } from './lib/declared-packages.mjs';
@@ -23,9 +23,6 @@ for (const directory of globSync(rootManifest.workspaces, { cwd: root }).sort())
   }
 }
 if (shouldFix) writeJson('package-lock.json', lock);
-
-// These projects are not npm workspaces. The root's package.json declares their packages.
-for (const directory of ['scripts', 'test']) scanProject(directory, rootManifest.name);
 
 if (problems.length > 0)
   fail(`${problems.join('\n')}\n\n\`npm run sync-packages\` updates the projects' package.json files.`);

@@ -7,17 +7,7 @@ import { pathToFileURL } from 'node:url';
 import { externalPackages } from '../libs/common/src/testing/external-packages.ts';
 import { fail, root } from './lib/process.mjs';
 import { build as buildTocsin } from './lib/setup.mjs';
-
-/** The entry files of each tool. The first one is run, and it starts the others as child processes. */
-const TOOLS = {
-  bench: ['main', 'counting-sink', 'stub-store', 'scrape-targets', 'storm/surroundings'].map(
-    (name) => `test/bench/${name}.ts`,
-  ),
-  conformance: ['test/processes/conformance/main.ts'],
-  'count-work': ['main', 'meter'].map((name) => `test/bench/count-work/${name}.ts`),
-  model: ['test/model/main.ts'],
-  'record-state': ['test/saved-state/record.ts'],
-};
+import { TOOLS } from './lib/tool-entries.mjs';
 
 // Remove the tool's name, so that the tool sees only its own arguments.
 const [name] = process.argv.splice(2, 1);

@@ -4,9 +4,9 @@
 import { availableParallelism } from 'node:os';
 import { run } from './lib/process.mjs';
 
-const WORKSPACE_CHECKS = ['spelling', 'imports', 'packages'];
+/** `oxlint` also reports type errors, because its rules need all types anyway. */
+const WORKSPACE_CHECKS = ['oxlint', 'unused', 'spelling', 'imports', 'packages'];
 const LINT = ['lint', ...WORKSPACE_CHECKS];
-const NATIVE_TSC = 'node_modules/typescript-native/bin/tsc';
 
 const args = process.argv.slice(2);
 const isLint = args.includes('--lint');
@@ -23,22 +23,14 @@ async function runChecks() {
   const linting = isStatic
     ? [lintAll(), runTargets([...WORKSPACE_CHECKS, 'format'])]
     : [runTargets([...LINT, 'format'])];
-  const results = await Promise.all([...linting, checkTypes('.'), checkTypes('apps/ui')]);
+  const results = await Promise.all(linting);
   // The tests of the project `e2e` need servers.
   return isStatic ? results : [...results, await runTargets(['test'], '--exclude=e2e')];
 }
 
 /** Lints all projects in one process. A fresh clone has no cache, so Nx would start ESLint once for each project. */
 function lintAll() {
-  return run('node_modules/.bin/eslint', ['.'], { show: true });
-}
-
-/**
- * Checks all files that the tsconfig.json in a directory includes, with TypeScript's native compiler, which needs a
- * quarter of the CPU time. ESLint and the `typecheck` target of a single project still need the API of version 6.
- */
-function checkTypes(directory) {
-  return run(process.execPath, [NATIVE_TSC, '--noEmit', '--project', directory], { show: true });
+  return run('node_modules/.bin/eslint', ['apps', 'libs'], { show: true });
 }
 
 function runTargets(targets, ...options) {

@@ -212,7 +212,7 @@ describe('rolling update with another default receiver', () => {
     const redis = await started.add(startRedis());
     const keys = redisKeys(redis.prefix);
     const client = new Redis(redis.url);
-    started.add({ stop: async () => client.disconnect() });
+    await started.add({ stop: async () => client.disconnect() });
     const startOn = async (settings: Settings) =>
       started.add(InProcessNotifier.start(config(sink.url, { interval: '1s', ...settings }), clock, redis));
     const old = await startOn({});

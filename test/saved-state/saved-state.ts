@@ -63,7 +63,7 @@ export class SavedState {
     private readonly files: ConfigFiles,
     private readonly log: Log,
   ) {
-    this.running.add({ stop: () => backend.close() });
+    void this.running.add({ stop: () => backend.close() });
   }
 
   /** Copies a recorded state into a new folder or Redis. `edit`: changes the text of the configuration file first. */

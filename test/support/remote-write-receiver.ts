@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { createServer, type Server } from 'node:http';
+import { createServer, type Server, type IncomingMessage, type ServerResponse } from 'node:http';
 import { nullLog } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { machineClock as clock } from '@tocsin/common/time/clock';
@@ -87,7 +87,7 @@ export class RemoteWriteReceiver {
 
   private serve(metrics: RemoteWriteReceiverMetrics): void {
     const { handle } = new RemoteWriteHandler(this.store, new DeduplicatingMetadataSink(this.metadata), metrics, clock);
-    this.server.on('request', async (request, response) => {
+    const respond = async (request: IncomingMessage, response: ServerResponse) => {
       const chunks: Buffer[] = [];
       for await (const chunk of request) chunks.push(chunk as Buffer);
       const { method = '', url: path = '' } = request;
@@ -97,6 +97,7 @@ export class RemoteWriteReceiver {
       const result = await handle({ method, path, search: '', headers, body: Buffer.concat(chunks) });
       if (method === 'POST' && result.status !== 204) this.rejections.push(`${result.status} ${result.body}`);
       response.writeHead(result.status, result.headers).end(result.body);
-    });
+    };
+    this.server.on('request', (request, response) => void respond(request, response));
   }
 }

@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { TestAuthority } from '@tocsin/http/testing/certificates';
@@ -70,7 +70,7 @@ describe('callApi', () => {
 
   describe('between the server and a proxy', () => {
     const requests: string[] = [];
-    const server = createServer(async (request, response) => {
+    const respond = async (request: IncomingMessage, response: ServerResponse) => {
       const { method, url = '' } = request;
       const body = (await request.toArray()).join('');
       requests.push(`${method} ${url} ${body}`);
@@ -80,7 +80,8 @@ describe('callApi', () => {
       if (url.startsWith('/private')) return response.writeHead(302, { location: '/login' }).end();
       if (url === '/login') return response.writeHead(200, { 'content-type': 'text/html' }).end('<form>');
       response.end('"done"');
-    });
+    };
+    const server = createServer((request, response) => void respond(request, response));
     let origin = '';
     beforeAll(async () => {
       await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));

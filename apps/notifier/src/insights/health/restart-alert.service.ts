@@ -26,6 +26,7 @@ export class RestartAlertService {
 
   @OnStart('workers')
   start(): void {
-    this.platform.unhandledErrors?.onFirst(this.update);
+    // `update` logs a failure of the store, and the next refresh tries again.
+    this.platform.unhandledErrors?.onFirst(() => void this.update());
   }
 }

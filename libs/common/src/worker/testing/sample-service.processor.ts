@@ -20,7 +20,7 @@ async function start({ isBroken = false }: SampleData, log: Log, callMain: CallM
     wait: (_: undefined, signal: AbortSignal) =>
       new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve(void canceled++))),
     canceled: () => canceled,
-    crash: () => new Promise<void>(() => queueMicrotask(() => Promise.reject(new Error('crashed')))),
+    crash: () => new Promise<void>(() => queueMicrotask(() => void Promise.reject(new Error('crashed')))),
     reverse: ({ body }: { body: Uint8Array }) => ({ body: Uint8Array.from(body).reverse() }),
     ask: async (question: string) => `${question} ${String(await callMain('answer', question))}`,
     log: (text: string) => log.child({ part: 'sample' }).warn('Sample line', { text, err: new Error('why') }),

@@ -11,7 +11,7 @@ const tasks = {
   fail: () => {
     throw new Error('no luck');
   },
-  crash: () => new Promise<void>(() => queueMicrotask(() => Promise.reject(new Error('crashed')))),
+  crash: () => new Promise<void>(() => queueMicrotask(() => void Promise.reject(new Error('crashed')))),
   fill: () => {
     const filled: number[][] = [];
     for (;;) filled.push(Array.from({ length: 100_000 }, (_, at) => at + 0.5));
