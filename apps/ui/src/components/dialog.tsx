@@ -49,13 +49,13 @@ export function useSending() {
     isMounted.current = true;
     return () => void (isMounted.current = false);
   }, []);
-  // A mutation disables the buttons only after a timer, which a double click can overtake in a busy browser.
-  const hasStarted = useRef(false);
+  // The mutation's `isPending` renders only after a timer, which a second click or Escape can overtake.
+  const [isSending, setSending] = useState(false);
 
-  const { mutate, isPending, isSuccess } = useMutation({
+  const { mutate } = useMutation({
     mutationFn: ({ change }: Submission) => change(),
     onError: (error, { formatFailure }) => {
-      hasStarted.current = false;
+      setSending(false);
       const text = formatFailure(getErrorMessage(error), !isMounted.current);
       if (isMounted.current) setFailure(text);
       else showFailure(text, text);
@@ -63,12 +63,11 @@ export function useSending() {
   });
 
   const send = (change: Submission['change'], formatFailure: Submission['formatFailure']): void => {
-    if (hasStarted.current) return;
-    hasStarted.current = true;
+    setSending(true);
     setFailure('');
     mutate({ change, formatFailure });
   };
-  return { isSending: isPending || isSuccess, failure, setFailure, send };
+  return { isSending, failure, setFailure, send };
 }
 
 /** The error that a dialog shows if the user submits it without a name. */
