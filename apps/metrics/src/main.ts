@@ -12,7 +12,7 @@ import type { MetricsStore } from '@tocsin/promql-engine/metrics-store';
 import type { PushedGroupRow } from './pushing/pushed-group.store';
 import { RETRY_AFTER_HEADER } from './requests/requests';
 import type { MetricsOptions } from './thread/metrics-options';
-import type { MetricsMethods } from './thread/metrics.processor';
+import type { MetricsMethods } from './thread/metrics.worker';
 import type { ThreadData } from './thread/start-thread.service';
 
 /** The metrics that the main thread keeps about the metrics thread. */

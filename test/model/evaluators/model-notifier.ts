@@ -2,7 +2,7 @@ import { type Clock, sleep } from '@tocsin/common/time/clock';
 import { runInSlices } from '@tocsin/common/time/slices';
 import type { HttpResult } from '@tocsin/http/client/http-result';
 import { type Alert, isResolved } from '@tocsin/labels/alert';
-import { AlertsProcessor } from '@tocsin/notifier/ingest/alerts.processor';
+import { EvaluatorAlertsService } from '@tocsin/notifier/ingest/evaluator-alerts.service';
 import { parsePostedAlerts } from '@tocsin/notifier/ingest/alerts.schema';
 import { mergeAlert } from '@tocsin/notifier/storage/alerts/plan-writes';
 import { type AlertsMessage, CONSUMER_HEADER, NO_CONSUMER } from '@tocsin/state/queue/alerts.queue';
@@ -19,12 +19,17 @@ export class ModelNotifier {
   violation: string | null = null;
   /** The latest evaluation that arrived by any path, by the label `id`. */
   private readonly latest = new Map<string, { evaluatedAtMs: number; isFiring: boolean }>();
-  private readonly processor: AlertsProcessor;
+  private readonly processor: EvaluatorAlertsService;
 
   constructor(private readonly clock: Clock) {
     const ingest = async (alerts: readonly Alert[]): Promise<void> => this.ingest(alerts);
     const metrics = { alertsReceived: () => {} };
-    this.processor = new AlertsProcessor({ ingest } as never, { alerts: new Map() } as never, metrics as never, clock);
+    this.processor = new EvaluatorAlertsService(
+      { ingest } as never,
+      { alerts: new Map() } as never,
+      metrics as never,
+      clock,
+    );
   }
 
   async consume(message: AlertsMessage): Promise<void> {

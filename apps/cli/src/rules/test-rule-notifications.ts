@@ -63,7 +63,7 @@ export async function openNotificationTester(
 
 /** Builds a simulation scenario from the sent alerts. It runs until the end of the test's last evaluation interval. */
 async function buildScenario(test: RuleTest, sent: readonly AlertsMessage[], intervalMs: number): Promise<Scenario> {
-  const { toReceivedAlert } = await import('@tocsin/notifier/ingest/alerts.processor');
+  const { toReceivedAlert } = await import('@tocsin/notifier/ingest/evaluator-alerts.service');
   const { startMs } = test;
   const endMs = startMs + (Math.floor(getLastEvalTimeMs(test) / intervalMs) + 1) * intervalMs - 1;
   const alerts = sent.flatMap(({ slotMs, alerts }) =>

@@ -6,7 +6,7 @@ import { getMsUntilNextSecond, machineClock } from '../time/clock';
 import { PeriodicTask } from '../time/periodic-task';
 import { getAllowanceMs } from './allowance';
 import { openThreadStat, readCpuMs } from './cpu-time.client';
-import { STOPPED, type WatchdogMessage } from './watchdog.processor';
+import { STOPPED, type WatchdogMessage } from './watchdog.worker';
 
 /** How much CPU time the main thread may use without returning to its event loop. */
 const DEFAULT_LIMIT_MS = 20_000;

@@ -2,7 +2,7 @@ import { Worker } from 'node:worker_threads';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type Log, nullLog } from '../log/log';
 import { FakeClock } from '../testing/fake-clock';
-import type { SampleMethods } from './testing/sample-service.processor';
+import type { SampleMethods } from './testing/sample-service.worker';
 import { ServiceThread } from './service-thread.client';
 
 let thread: ServiceThread<SampleMethods>;

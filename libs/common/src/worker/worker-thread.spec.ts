@@ -1,6 +1,6 @@
 import { threadId } from 'node:worker_threads';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { SampleTasks } from './testing/sample.processor';
+import type { SampleTasks } from './testing/sample.worker';
 import { type WorkerLimits, WorkerThread } from './worker-thread.client';
 
 let thread: WorkerThread<SampleTasks>;

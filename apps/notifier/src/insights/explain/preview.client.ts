@@ -5,7 +5,7 @@ import { MatcherParsing } from '@tocsin/http/requests/query.schema';
 import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
 import { ActiveConfig } from '../../config/active-config';
 import type { Rendered } from '../../receivers/templates/templates';
-import type { PreviewTasks, SimulationResponse, TemplatePreview } from './preview.processor';
+import type { PreviewTasks, SimulationResponse, TemplatePreview } from './preview.worker';
 
 /** Longer than any simulation or template needs within its own limits, even on a busy machine. */
 const DEADLINE_MS = 20_000;

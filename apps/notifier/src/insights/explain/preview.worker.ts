@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { formatInputErrors } from '@tocsin/common/errors/input-errors';
-import { serveTasks } from '@tocsin/common/worker/serve.processor';
+import { serveTasks } from '@tocsin/common/worker/serve.worker';
 import { type Result, toFailure } from '@tocsin/go/failure';
 import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import { NotificationFacts } from '../../receivers/templates/notification-facts';

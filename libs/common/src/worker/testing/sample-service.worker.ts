@@ -1,6 +1,6 @@
 import type { Log } from '../../log/log';
 import type { CallMain } from '../channel.client';
-import { serveMethods } from '../serve.processor';
+import { serveMethods } from '../serve.worker';
 
 interface SampleData {
   /** The thread does not start. */

@@ -1,7 +1,7 @@
 import { isRecord } from '@tocsin/common/json';
 import { machineClock } from '@tocsin/common/time/clock';
 import type { CallMain } from '@tocsin/common/worker/channel.client';
-import { serveTasks } from '@tocsin/common/worker/serve.processor';
+import { serveTasks } from '@tocsin/common/worker/serve.worker';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import { formatRfc3339Nano } from '@tocsin/go/time/rfc3339';
 import { formatHistogram, type NativeHistogram } from '@tocsin/promql/native-histogram';

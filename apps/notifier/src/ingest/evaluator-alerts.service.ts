@@ -14,9 +14,9 @@ import { KeptAlertsService } from './kept-alerts.service';
 /** How many batches of large messages are stored at a time. More would delay other alerts, and the renewal of locks. */
 const BATCH_CONCURRENCY = 2;
 
-/** Handles the alerts that Tocsin's evaluators send through the `alerts` queue. */
+/** Handles the alerts that Tocsin's evaluators send, through the `alerts` queue or within this process. */
 @Injectable()
-export class AlertsProcessor {
+export class EvaluatorAlertsService {
   private readonly batches = new ConcurrencyLimit(BATCH_CONCURRENCY);
 
   constructor(

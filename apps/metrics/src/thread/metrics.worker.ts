@@ -1,4 +1,4 @@
-import { serveMethods } from '@tocsin/common/worker/serve.processor';
+import { serveMethods } from '@tocsin/common/worker/serve.worker';
 import { startThread } from './start-thread.service';
 
 /** The methods of the metrics thread that the main thread can call. */

@@ -3,7 +3,7 @@
 import { open } from 'node:fs/promises';
 import { parentPort } from 'node:worker_threads';
 import { describeError } from '@tocsin/common/log/log';
-import { type WatchdogMessage, watchMainThread } from '@tocsin/common/watchdog/watchdog.processor';
+import { type WatchdogMessage, watchMainThread } from '@tocsin/common/watchdog/watchdog.worker';
 import { rowId, type Write } from './disk-table';
 import { findChange, isSameInode, readIdentities, readLockIdentity } from './file-identity.store';
 import { closeWithoutWriting, createStateFile, FILES_REPLACED, isDiskFull, StateFile } from './state-file.store';

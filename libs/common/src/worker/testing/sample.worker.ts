@@ -1,6 +1,6 @@
 import { threadId } from 'node:worker_threads';
 import type { CallMain } from '../channel.client';
-import { serveTasks } from '../serve.processor';
+import { serveTasks } from '../serve.worker';
 
 const tasks = {
   double: (value: number) => value * 2,
