@@ -102,6 +102,14 @@ describe('parseYaml', () => {
     ],
   ])('rejects %s', (_, text, error) => expect(errorsOf(text)).toEqual([error]));
 
+  it.each(['- ', '? ', '[', '{a: '])('rejects 20,000 levels of %j with a position', (level) => {
+    expect(errorsOf(`# deep\n${level.repeat(20_000)}x\n- y`)).toEqual([expect.stringMatching(/^f.yml:2:\d+: .*nested too deeply/)]);
+  });
+
+  it('reports one error for a line with more mistakes than a call can have arguments', () => {
+    expect(errorsOf(`a: [${','.repeat(150_000)}]`)).toHaveLength(1);
+  }, 120_000);
+
   it('rejects excessive aliases', () => {
     const levels = Array.from(
       { length: 9 },
