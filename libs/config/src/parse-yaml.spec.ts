@@ -103,7 +103,9 @@ describe('parseYaml', () => {
   ])('rejects %s', (_, text, error) => expect(errorsOf(text)).toEqual([error]));
 
   it.each(['- ', '? ', '[', '{a: '])('rejects 20,000 levels of %j with a position', (level) => {
-    expect(errorsOf(`# deep\n${level.repeat(20_000)}x\n- y`)).toEqual([expect.stringMatching(/^f.yml:2:\d+: .*nested too deeply/)]);
+    expect(errorsOf(`# deep\n${level.repeat(20_000)}x\n- y`)).toEqual([
+      expect.stringMatching(/^f.yml:2:\d+: .*nested too deeply/),
+    ]);
   });
 
   it('reports one error for a line with more mistakes than a call can have arguments', () => {
