@@ -1,5 +1,4 @@
-import type { Platform } from '@tocsin/state/instance/platform';
-import { type AlertsMessage, alertsQueue } from '@tocsin/state/queue/alerts.queue';
+import type { AlertsMessage } from '@tocsin/state/queue/alerts.queue';
 import type { QueueProducer } from '@tocsin/state/queue/queue';
 
 /** The value of `--notifier.queue`. */
@@ -21,16 +20,11 @@ export abstract class OwnNotifiers {
   abstract readonly inProcess: { receive(message: AlertsMessage): Promise<void> } | null;
 }
 
-/** Opens the ways to the notifiers that the options and the backend allow. */
-export async function openOwnNotifiers(options: SendingOptions, platform: Platform): Promise<OwnNotifiers> {
-  if (options.notifierQueue === 'never') return { queue: null, inProcess: null };
-  return { queue: await openQueue(platform), inProcess: options.notifier ?? null };
-}
+/** The injection token of the queue's producer. Nothing provides it if the evaluator doesn't use the queue. */
+export const ALERTS_PRODUCER = Symbol('AlertsProducer');
 
-/** Returns null without Redis. */
-async function openQueue({ backend, log }: Platform): Promise<QueueProducer<AlertsMessage> | null> {
-  if (backend.kind !== 'redis') return null;
-  // BullMQ is imported only if it is needed, because loading it makes the start take about 50% longer.
-  const { openBullmqProducer } = await import('@tocsin/state/queue/bullmq-queue');
-  return openBullmqProducer({ ...backend, definition: alertsQueue, log });
+/** Returns the ways to the notifiers that the options allow. */
+export function selectOwnNotifiers(options: SendingOptions, queue?: QueueProducer<AlertsMessage>): OwnNotifiers {
+  if (options.notifierQueue === 'never') return { queue: null, inProcess: null };
+  return { queue: queue ?? null, inProcess: options.notifier ?? null };
 }

@@ -165,7 +165,8 @@ export class HttpServer {
     this.closing = true;
     await this.listeners.close(limitMs);
     await this.guard?.close();
-    await this.app.close();
+    // `app.close()` would also run NestJS's shutdown hooks, which close BullMQ's queues while they are still in use.
+    await this.app.getHttpAdapter().close();
   }
 }
 

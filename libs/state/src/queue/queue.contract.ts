@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import * as z from 'zod';
-import type { QueueConsumer, QueueDefinition, QueueProducer } from './queue';
+import type { QueueConsumer } from '../testing/bullmq-queue';
+import type { QueueDefinition, QueueProducer } from './queue';
 
 export const greetings: QueueDefinition<Greeting> = {
   name: 'greetings',
