@@ -68,6 +68,24 @@ describe('tls_config', () => {
     expect(peer.requests).toEqual([]);
   });
 
+  it.each([
+    ['TLSv1', 'TLS10', 'TLS11'],
+    ['TLSv1.1', 'TLS11', 'TLS12'],
+  ] as const)('connects to a server that has only %s if min_version is %s', async (version, minVersion, newer) => {
+    const peer = await tlsPeer({ minVersion: version, maxVersion: version, ciphers: 'DEFAULT:@SECLEVEL=0' });
+    const { ca } = authority;
+    expect(await post(peer.origin(), { ca, minVersion })).toMatchObject({ status: 200 });
+    expect(await post(peer.origin(), { ca, minVersion: newer })).toMatchObject({ code: 'tls' });
+    expect(await post(peer.origin(), { ca })).toMatchObject({ code: 'tls' });
+    // The certificate is still verified.
+    expect(await post(peer.origin(), { minVersion })).toMatchObject({ code: 'tls' });
+  });
+
+  it('still connects to a server that has only TLS 1.3 if min_version is TLS10', async () => {
+    const peer = await tlsPeer({ minVersion: 'TLSv1.3' });
+    expect(await post(peer.origin(), { ca: authority.ca, minVersion: 'TLS10' })).toMatchObject({ status: 200 });
+  });
+
   it('checks server_name', async () => {
     const named = authority.issue('named', 'DNS:named.test');
     const peer = await tlsPeer(named);

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { createSecureContext, DEFAULT_CIPHERS, type SecureContextOptions } from 'node:tls';
+import { createSecureContext, type SecureContextOptions } from 'node:tls';
 import { AppError } from '@tocsin/common/errors/app-error';
 import { describeFileError } from '@tocsin/common/errors/input-errors';
 import type { Log } from '@tocsin/common/log/log';
@@ -10,7 +10,7 @@ import { parseYaml } from '@tocsin/config/parse-yaml';
 import { readTextFileSync } from '@tocsin/config/text-file.loader';
 import { formatFindings, type YamlFinding } from '@tocsin/config/yaml-document';
 import { type Failure, toFailure } from '@tocsin/go/failure';
-import { secureVersions, readFilesSignature } from '../client/tls-options.client';
+import { secureVersions, readFilesSignature, toCipherList } from '../client/tls-options.client';
 import { WEB_CONFIG_INVALID } from './http.errors';
 import type { ClientAuth, PemSource, ServerTlsConfig, WebConfig } from './web-config';
 import { webConfig } from './web-config.schema';
@@ -127,7 +127,7 @@ export class WebConfigFile {
       minVersion: secureVersions[tls.minVersion],
       maxVersion: secureVersions[tls.maxVersion],
       honorCipherOrder: tls.preferServerCiphers,
-      ciphers: toCipherList(tls),
+      ciphers: toCipherList(tls.minVersion, tls.ciphers),
       ...(ca !== '' && { ca }),
       ...(tls.curves !== null && { ecdhCurve: tls.curves }),
     };
@@ -143,12 +143,6 @@ export class WebConfigFile {
 function suggestFix(error: string, path: string): string {
   if (!/bcrypt|basic_auth_users|:\$2[aby]/.test(error)) return '';
   return `\nto add a user or set a password, run: tocsin set-password ${path} USER`;
-}
-
-/** Returns OpenSSL's cipher list. TLS versions before 1.2 need security level 0 for their signature algorithms. */
-function toCipherList({ ciphers, minVersion }: ServerTlsConfig): string {
-  const names = ciphers ?? DEFAULT_CIPHERS;
-  return minVersion < 'TLS12' ? `${names}:@SECLEVEL=0` : names;
 }
 
 function catchMessage(read: () => unknown): string | null {

@@ -47,6 +47,15 @@ describe('EmailSender, TLS', () => {
     expect(peer.only.secure).toBe(true);
   });
 
+  it.each([false, true])('uses TLS 1.0 only if min_version allows it (implicit TLS: %s)', async (secure) => {
+    const old = { minVersion: 'TLSv1', maxVersion: 'TLSv1', ciphers: 'DEFAULT:@SECLEVEL=0' } as const;
+    const peer = await peerWith({ ...tls, ...old, secure });
+    const send = (tls_config: object) =>
+      notify(integrationTo(peer.port, { force_implicit_tls: secure, require_tls: true, tls_config }));
+    expect(await send({ ca: authority.ca, min_version: 'TLS10' })).toEqual({ kind: 'delivered' });
+    expect(await send({ ca: authority.ca })).toMatchObject({ kind: 'retryable' });
+  });
+
   it('reports a server without STARTTLS', async () => {
     const peer = await peerWith();
     expect(
