@@ -25,7 +25,8 @@ function open(config: Partial<TracingConfig> = {}): void {
     insecure: true,
     tls: null,
     gzip: false,
-    timeoutMs: 0,
+    timeoutMs: 10_000,
+    path: '',
   } as const;
   transport = new OtlpGrpcTransport(
     { ...base, endpoint, headers: {}, ...config },

@@ -24,6 +24,7 @@ import { type Log, createFailureLog, type FailureLog } from '@tocsin/common/log/
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import type { TracingConfig } from './tracing.schema';
+import { OtelEnvironment } from './otel-environment.loader';
 import { OtlpGrpcTransport, OtlpHttpTransport, type OtlpTransport } from './otlp-transport.client';
 import type { Span, SpanAttributes, SpanRef, SpanStart, StoppableTracer } from './tracer';
 
@@ -38,8 +39,6 @@ interface OtlpTracerContext extends Pick<HttpClientOptions, 'userAgent' | 'clock
 /** The same name as Alertmanager's, so that existing dashboards keep working. Source: Alertmanager,
  *  `tracing.serviceName`. */
 const SERVICE_NAME = 'alertmanager';
-/** Timeout of the SDK for an export including retries, ms. */
-const EXPORT_LIMIT_MS = 60_000;
 
 const KINDS: Readonly<Record<SpanStart['kind'], SpanKind>> = {
   internal: SpanKind.INTERNAL,
@@ -52,22 +51,24 @@ const KINDS: Readonly<Record<SpanStart['kind'], SpanKind>> = {
 const currentSpan = new AsyncLocalStorage<SpanRef>();
 
 /** Creates a tracer with the OpenTelemetry SDK that exports by OTLP. Throws if a TLS file cannot be read or used. */
-export function openOtlpTracer(config: TracingConfig, context: OtlpTracerContext): StoppableTracer {
+export function openOtlpTracer(section: TracingConfig, context: OtlpTracerContext): StoppableTracer {
+  const variables = new OtelEnvironment(context.log);
+  const config = variables.completeConfig(section);
   const transport =
     config.clientType === 'http' ? new OtlpHttpTransport(config, context) : new OtlpGrpcTransport(config, context);
   const exporter = new OtlpExporter(transport, context.clock, context.log);
+  const service = resourceFromAttributes({ 'service.name': SERVICE_NAME, 'service.version': context.version });
+  const thisProcess = resourceFromAttributes({
+    'service.instance.id': context.instance,
+    'process.runtime.name': 'nodejs',
+    'process.runtime.version': process.versions.node,
+  });
   const provider = new TracerProvider({
-    resource: defaultResource().merge(
-      resourceFromAttributes({
-        'service.name': SERVICE_NAME,
-        'service.version': context.version,
-        'service.instance.id': context.instance,
-        'process.runtime.name': 'nodejs',
-        'process.runtime.version': process.versions.node,
-      }),
-    ),
+    // As in Alertmanager, the environment can't change the service's name or version.
+    resource: defaultResource().merge(thisProcess).merge(variables.readResource()).merge(service),
+    spanLimits: variables.readSpanLimits(),
     sampler: new ParentBasedSampler({ root: new TraceIdRatioBasedSampler(config.samplingFraction) }),
-    spanProcessors: [new BatchSpanProcessor({ exporter, exportTimeoutMillis: EXPORT_LIMIT_MS })],
+    spanProcessors: [new BatchSpanProcessor({ exporter, ...variables.readBatchOptions() })],
   });
   const tracer = new OtlpTracer(provider.getTracer('tocsin', context.version));
   return Object.assign(tracer, {

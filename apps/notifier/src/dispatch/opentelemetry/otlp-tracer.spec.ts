@@ -5,7 +5,7 @@ import { machineClock } from '@tocsin/common/time/clock';
 import { Secret } from '@tocsin/config/secret';
 import { NO_TLS_CONFIG } from '@tocsin/http/client/http-config';
 import { TestAuthority } from '@tocsin/http/testing/certificates';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { TracingConfig } from './tracing.schema';
 import { openOtlpTracer } from './otlp-tracer.client';
 import { OtlpSink } from './testing/otlp-sink';
@@ -25,7 +25,10 @@ const internal = { kind: 'internal' } as const;
 beforeEach(() => {
   lines = [];
 });
-afterEach(() => sink.stop());
+afterEach(() => {
+  vi.unstubAllEnvs();
+  return sink.stop();
+});
 
 function tracerFor(config: Partial<TracingConfig>, clock = machineClock): StoppableTracer {
   const full: TracingConfig = {
@@ -99,6 +102,28 @@ describe('openOtlpTracer', () => {
       await tracer.stop(LIMIT_MS);
       authority.remove();
       expect(sink.exports[0]?.headers).toMatchObject({ 'x-tenant': 'team', 'x-secret': 'hush', 'x-file': 'from-file' });
+    });
+
+    it("follows OpenTelemetry's environment variables", async () => {
+      vi.stubEnv('OTEL_EXPORTER_OTLP_ENDPOINT', 'http://ignored.test/otlp');
+      vi.stubEnv('OTEL_EXPORTER_OTLP_HEADERS', 'Authorization=Basic%20YQ==, x-scope=a;b');
+      vi.stubEnv('OTEL_RESOURCE_ATTRIBUTES', 'team=db,service.instance.id=pod-1');
+      vi.stubEnv('OTEL_SERVICE_NAME', 'ignored');
+      vi.stubEnv('OTEL_BSP_MAX_EXPORT_BATCH_SIZE', '1');
+      vi.stubEnv('OTEL_SPAN_ATTRIBUTE_COUNT_LIMIT', '1');
+      vi.stubEnv('OTEL_ATTRIBUTE_VALUE_LENGTH_LIMIT', '3');
+      const tracer = tracerFor({ clientType, insecure: false }, new FakeClock());
+      for (const name of ['one', 'two']) tracer.begin({ name, ...internal, attributes: { a: '12345', b: 1 } }).end();
+      await until(() => sink.spans.length === 2);
+      await tracer.stop(LIMIT_MS);
+
+      expect(sink.exports).toHaveLength(2);
+      expect(sink.exports[0]).toMatchObject({
+        path: clientType === 'http' ? '/otlp/v1/traces' : path,
+        headers: { authorization: 'Basic YQ==', 'x-scope': 'a;b' },
+        batch: { resource: { team: 'db', 'service.instance.id': 'pod-1', 'service.name': 'alertmanager' } },
+      });
+      expect(sink.spans[0]?.attributes).toEqual({ a: '123' });
     });
 
     it('logs a permanent error without secrets and does not retry', async () => {
@@ -241,6 +266,18 @@ describe('openOtlpTracer', () => {
       await tracer.stop(LIMIT_MS);
       expect(lines).toEqual([]);
       expect(sink.spans.map(({ name }) => name)).toEqual(['one']);
+    });
+
+    it('takes certificates from the environment', async () => {
+      sink = await OtlpSink.grpc({ ...authority.issue('local', 'IP:127.0.0.1'), ca: authority.ca });
+      const client = authority.issue('client', 'DNS:client.test');
+      vi.stubEnv('OTEL_EXPORTER_OTLP_CERTIFICATE', authority.caFile);
+      vi.stubEnv('OTEL_EXPORTER_OTLP_CLIENT_CERTIFICATE', client.certFile);
+      vi.stubEnv('OTEL_EXPORTER_OTLP_CLIENT_KEY', client.keyFile);
+      const tracer = tracerFor({ insecure: false }, new FakeClock());
+      tracer.begin({ name: 'one', ...internal }).end();
+      expect(await tracer.stop(LIMIT_MS)).toBe(true);
+      expect(sink.spans).toHaveLength(1);
     });
 
     it('rejects a certificate of an unknown CA', async () => {

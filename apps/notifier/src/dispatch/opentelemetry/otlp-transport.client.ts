@@ -11,7 +11,7 @@ import { requestCredentials } from '@tocsin/http/client/http-credentials.client'
 import { isSuccess } from '@tocsin/http/client/http-result';
 import { redact } from '@tocsin/http/client/redact';
 import { type TlsConnect, TlsOptions } from '@tocsin/http/client/tls-options.client';
-import type { TracingConfig } from './tracing.schema';
+import type { ExporterConfig } from './otel-environment.loader';
 
 type ExportOutcome =
   | { readonly kind: 'sent' }
@@ -23,9 +23,6 @@ export interface OtlpTransport {
   send(message: Uint8Array, signal: AbortSignal): Promise<ExportOutcome>;
   close(): Promise<void>;
 }
-
-/** Timeout of an export, ms. Source: OTLP exporter specification. */
-const DEFAULT_TIMEOUT_MS = 10_000;
 
 /** Source: OTLP specification, OTLP/HTTP, retryable response codes. */
 const RETRYABLE_STATUSES: ReadonlySet<number> = new Set([429, 502, 503, 504]);
@@ -43,10 +40,10 @@ export class OtlpHttpTransport implements OtlpTransport {
 
   /** Throws when a TLS file cannot be read or used. */
   constructor(
-    private readonly config: TracingConfig,
+    private readonly config: ExporterConfig,
     options: Omit<HttpClientOptions, 'spans'>,
   ) {
-    this.url = `${config.insecure ? 'http' : 'https'}://${config.endpoint}/v1/traces`;
+    this.url = `${config.insecure ? 'http' : 'https'}://${config.endpoint}${config.path}`;
     const { tls, headers } = config;
     const proxy = { ...NO_PROXY_CONFIG, fromEnvironment: true };
     this.http = new HttpClient({ ...DEFAULT_HTTP_CONFIG, tls: tls ?? NO_TLS_CONFIG, headers, proxy }, options);
@@ -61,7 +58,7 @@ export class OtlpHttpTransport implements OtlpTransport {
     const result = await this.http.post(this.url, {
       headers,
       body: isZipped ? await zip(message) : message,
-      timeoutMs: timeoutMs || DEFAULT_TIMEOUT_MS,
+      timeoutMs,
       signal,
     });
     if (result.kind === 'error') return { kind: 'failed', reason: result.message, isRetryable: true };
@@ -91,7 +88,7 @@ export class OtlpGrpcTransport implements OtlpTransport {
 
   /** Throws when a TLS file cannot be read or used. */
   constructor(
-    private readonly config: TracingConfig,
+    private readonly config: ExporterConfig,
     private readonly options: Pick<HttpClientOptions, 'userAgent' | 'clock' | 'egress'>,
   ) {
     this.tls = config.tls === null || config.insecure ? null : new TlsOptions(config.tls);
@@ -120,10 +117,6 @@ export class OtlpGrpcTransport implements OtlpTransport {
     return Promise.resolve();
   }
 
-  private get timeoutMs(): number {
-    return this.config.timeoutMs || DEFAULT_TIMEOUT_MS;
-  }
-
   private callHeaders(): Record<string, string> {
     return {
       ':method': 'POST',
@@ -131,7 +124,7 @@ export class OtlpGrpcTransport implements OtlpTransport {
       'content-type': 'application/grpc',
       'user-agent': this.options.userAgent,
       te: 'trailers',
-      'grpc-timeout': `${this.timeoutMs}m`,
+      'grpc-timeout': `${this.config.timeoutMs}m`,
       ...(this.config.gzip && { 'grpc-encoding': 'gzip' }),
     };
   }
@@ -155,7 +148,8 @@ export class OtlpGrpcTransport implements OtlpTransport {
         session.destroy();
       };
       const aborted = (): void => cancel('aborted');
-      const timer = this.options.clock.setTimer(this.timeoutMs, () => cancel(`timed out after ${this.timeoutMs} ms`));
+      const { timeoutMs } = this.config;
+      const timer = this.options.clock.setTimer(timeoutMs, () => cancel(`timed out after ${timeoutMs} ms`));
       signal.addEventListener('abort', aborted);
       let received: IncomingHttpHeaders = {};
       stream.on('response', (fields) => (received = fields));

@@ -41,7 +41,7 @@ const fields = {
     hasEntries(all) ? headersView(all) : undefined,
   ),
   gzip: { key: 'compression', ...field(isGzip, (gzip) => (gzip ? 'gzip' : undefined)) },
-  /** The timeout of one export. If it is 0, the default of 10 seconds applies. */
+  /** The timeout of one export. If it is 0, `OTEL_EXPORTER_OTLP_TIMEOUT` or the default applies. */
   timeoutMs: durationMs,
 };
 
