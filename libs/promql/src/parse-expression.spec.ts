@@ -15,6 +15,16 @@ describe('parseExpression', () => {
     expect(text.slice(right.start, right.end)).toBe('5');
   });
 
+  it('attaches an offset to its selector without changing the precedence of the operators around it', () => {
+    expect(parseExpression('a > b offset 1d * 2')).toMatchObject({
+      expression: {
+        operator: '>',
+        left: { name: 'a', offset: 0 },
+        right: { operator: '*', left: { name: 'b', offset: 86_400_000 }, right: { value: 2 } },
+      },
+    });
+  });
+
   it('returns all type errors', () => {
     const parsed = parseExpression('rate(foo) + "x"\n  + abs(1, 2)');
     expect(parsed).toMatchObject({
