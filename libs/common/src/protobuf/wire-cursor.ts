@@ -8,7 +8,7 @@ export function bytesTag(field: number): number {
 
 /**
  * A cursor that reads protobuf in place, without allocating an object per message. Its methods throw a `WireError` on
- * malformed input. `WireMessage` is simpler to use for a few small messages.
+ * malformed input. Use `decodeMessage` for everything but remote write's samples.
  */
 export class WireCursor {
   at = 0;
@@ -39,7 +39,7 @@ export class WireCursor {
   }
 
   /** Reads an unsigned varint at offset `start` without losing precision. */
-  uint64(start = this.at): bigint {
+  private uint64(start: number): bigint {
     this.at = start;
     this.varint();
     let bits = 0n;

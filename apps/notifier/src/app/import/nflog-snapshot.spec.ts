@@ -112,7 +112,7 @@ describe('readNflogSnapshot', () => {
     [
       'a group key that is not UTF-8',
       entry([1, Uint8Array.of(0xc3)], receiver, [5, timestamp(atMs)]),
-      'field 1 is not UTF-8',
+      'field Notification.group_key is not UTF-8',
     ],
   ])('skips an entry with %s', (_, bad, fault) => {
     const good = entry([1, '{}:{}'], receiver, [5, timestamp(atMs)]);

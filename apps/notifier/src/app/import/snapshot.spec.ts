@@ -173,7 +173,7 @@ describe('readSilenceSnapshot', () => {
     [
       'text that is not UTF-8',
       entry(...common, [2, matcher(0, 'a', '1')], [9, Uint8Array.of(0xff)]),
-      'field 9 is not UTF-8',
+      'field Silence.comment is not UTF-8',
     ],
   ])('skips an entry with %s', (_, bad, fault) => {
     const good = entry([1, 'good'], ...common.slice(1), [2, matcher(0, 'a', '1')]);
