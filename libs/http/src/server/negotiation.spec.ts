@@ -50,6 +50,11 @@ describe('content negotiation and CORS', () => {
     ['gzip;q=0, br', false],
   ])('Accept-Encoding %s allows gzip: %s', (encodings, expected) => expect(acceptsGzip(encodings)).toBe(expected));
 
+  it('reads only the start of a huge header', () => {
+    const filler = 'a,'.repeat(5_000);
+    expect([acceptsGzip(`gzip,${filler}`), acceptsGzip(`${filler}gzip`)]).toEqual([true, false]);
+  });
+
   it.each<[string, string, string | undefined, { isPreflight: boolean; allowed: boolean }]>([
     ['GET', 'http://x', undefined, { isPreflight: false, allowed: true }],
     ['GET', '', undefined, { isPreflight: false, allowed: false }],

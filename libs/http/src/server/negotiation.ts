@@ -1,4 +1,8 @@
+import Negotiator from 'negotiator';
 import type { Problem } from './http.errors';
+
+/** How much of an `Accept` or `Accept-Encoding` header is read. Parsing a whole megabyte can take half a second. */
+const MAX_ACCEPT_LENGTH = 4_096;
 
 const TOKEN = "[!#$%&'*+.^_`|~\\w-]+";
 const firstToken = new RegExp(`^${TOKEN}`);
@@ -45,20 +49,28 @@ export function toContentTypeProblem(header: string | undefined): Problem {
 /** Whether an `Accept` header allows JSON. */
 export function acceptsJson(accept: string | undefined): boolean {
   if (accept === undefined || accept.trim() === '') return true;
-  const types = parseAcceptedValues(accept);
-  return types.has('*/*') || types.has('application/*') || types.has('application/json');
+  return listsMediaType(accept, ['*/*', 'application/*', 'application/json']);
 }
 
-/** Returns the lowercase values in a header such as `Accept` or `Accept-Encoding`, except those with `q=0`. */
-export function parseAcceptedValues(header: string | undefined): ReadonlySet<string> {
-  const names = (header ?? '').split(',').flatMap((value) => {
-    const [name = '', ...parameters] = value.split(';').map((part) => part.trim().toLowerCase());
-    return parameters.some((parameter) => /^q=0(\.0*)?$/.test(parameter)) ? [] : [name];
-  });
-  return new Set(names);
+/** Returns whether an `Accept` header names one of these lowercase types. As in Go, parameters other than `q` don't count. */
+export function listsMediaType(accept: string | undefined, types: readonly string[]): boolean {
+  return createNegotiator('accept', accept)
+    .mediaTypes()
+    .some((type) => types.includes(type.toLowerCase()));
+}
+
+/** Returns the lowercase encodings that an `Accept-Encoding` header names, except those with `q=0`. */
+export function listAcceptedEncodings(header: string | undefined): string[] {
+  return createNegotiator('accept-encoding', header)
+    .encodings()
+    .map((name) => name.toLowerCase());
 }
 
 /** Returns whether an `Accept-Encoding` header allows gzip. */
-export function acceptsGzip(encodings: string | undefined): boolean {
-  return parseAcceptedValues(encodings).has('gzip');
+export function acceptsGzip(header: string | undefined): boolean {
+  return listAcceptedEncodings(header).includes('gzip');
+}
+
+function createNegotiator(name: string, value: string | undefined): Negotiator {
+  return new Negotiator({ headers: { [name]: value?.slice(0, MAX_ACCEPT_LENGTH) } });
 }

@@ -21,7 +21,10 @@ const COMPRESSED = [
   ['gzip', '.gz'],
 ] as const;
 
-/** The static files of the web UI, which the build puts next to the program. */
+/**
+ * The static files of the web UI, which the build puts next to the program. They are served from memory, so that
+ * requests without a login can't use up the file descriptors (ADR 63).
+ */
 export class WebUiFiles {
   private names: Promise<ReadonlySet<string>> | null = null;
   private readonly read = new Map<string, Promise<Buffer>>();
@@ -35,12 +38,12 @@ export class WebUiFiles {
   }
 
   /** Returns an asset, compressed with one of the encodings in `accepts` if possible. Null if there is no such file. */
-  async asset(name: string, accepts: ReadonlySet<string>): Promise<WebUiFile | null> {
+  async asset(name: string, accepts: readonly string[]): Promise<WebUiFile | null> {
     const names = await this.list();
     const type = types[name.slice(name.lastIndexOf('.') + 1)];
     if (!names.has(name) || type === undefined) return null;
     for (const [encoding, ending] of COMPRESSED) {
-      if (accepts.has(encoding) && names.has(name + ending)) {
+      if (accepts.includes(encoding) && names.has(name + ending)) {
         return { body: await this.load(name + ending), type, encoding };
       }
     }

@@ -5,7 +5,7 @@ import { Open } from '@tocsin/http/server/access/access.decorator';
 import { getRequestPath } from '@tocsin/http/server/error.filter';
 import { Home, renderHomePage } from '@tocsin/http/server/home.controller';
 import { ProblemError } from '@tocsin/http/server/http.errors';
-import { parseAcceptedValues } from '@tocsin/http/server/negotiation';
+import { listAcceptedEncodings, listsMediaType } from '@tocsin/http/server/negotiation';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { WebUiFiles } from './web-ui-files.loader';
@@ -37,7 +37,8 @@ export class WebUiController {
   @Open()
   async get(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
     const path = getRequestPath(request);
-    const index = wantsHtml(request.headers.accept) ? await this.files.index() : null;
+    // Browsers ask for HTML, but `amtool`, Prometheus, and `curl` don't.
+    const index = listsMediaType(request.headers.accept, ['text/html']) ? await this.files.index() : null;
     if (index === null) {
       void reply.headers(buildHtmlHeaders(null)).send(renderHomePage(this.home, path));
     } else if (!path.endsWith('/')) {
@@ -55,7 +56,7 @@ export class WebUiController {
   @Open()
   @RouteFlags({ isUnlimited: true })
   async asset(@Param('name') name: string, @Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
-    const file = await this.files.asset(name, parseAcceptedValues(request.headers['accept-encoding']));
+    const file = await this.files.asset(name, listAcceptedEncodings(request.headers['accept-encoding']));
     if (file === null) throw new ProblemError({ kind: 'not-found', message: '404 page not found' });
     void reply
       .headers({
@@ -68,11 +69,6 @@ export class WebUiController {
       })
       .send(file.body);
   }
-}
-
-/** Returns whether the client asks for HTML. Browsers do, but `amtool`, Prometheus, and `curl` don't. */
-function wantsHtml(accept: string | undefined): boolean {
-  return (accept ?? '').toLowerCase().includes('text/html');
 }
 
 /**
