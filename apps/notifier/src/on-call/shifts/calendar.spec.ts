@@ -11,6 +11,20 @@ describe('formatCalendar', () => {
     expect(text.replaceAll('\r\n ', '')).toContain(`for a\\,b\\;c\\\\d  END:${'ü🔥'.repeat(30)}\r\n`);
   });
 
+  it("escapes the calendar's name, and keeps the event IDs of 0.5.0, so that subscribers see no duplicates", () => {
+    const shift = { schedule: 'db', person: 'bob', startMs: 0, endMs: 60_000 };
+    const lines = runToCompletion(formatCalendar('a,b\nc', [shift], 0)).split('\r\n');
+    expect(lines).toContain('X-WR-CALNAME:a\\,b c');
+    expect(lines).toContain('UID:4c54a95c6c8a45feabe8b696a88fca23@tocsin');
+    expect(lines.filter((line) => /^(BEGIN|END|$)/.test(line))).toEqual([
+      'BEGIN:VCALENDAR',
+      'BEGIN:VEVENT',
+      'END:VEVENT',
+      'END:VCALENDAR',
+      '',
+    ]);
+  });
+
   it('leaves out a shift that lasted less than a second', () => {
     expect(
       runToCompletion(formatCalendar('On call', [{ schedule: 'db', person: 'bob', startMs: 1, endMs: 9 }], 0)),
