@@ -2,10 +2,10 @@ import { Injectable } from '@nestjs/common';
 import { countIf } from '@tocsin/common/collections';
 import { isPersistenceOnlyError } from '@tocsin/common/errors/disk.errors';
 import { Clock } from '@tocsin/common/time/clock';
-import { ConcurrencyLimit } from '@tocsin/common/time/concurrency-limit';
 import { type Alert, getEndOnArrivalMs, isResolved } from '@tocsin/labels/alert';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import { type AlertMessage, type AlertsMessage, splitAlertsMessage } from '@tocsin/state/queue/alerts.queue';
+import pLimit from 'p-limit';
 import { NotifierMetrics } from '../dispatch/notifier.metrics';
 import { AlertStore } from '../storage/alerts/alert-store';
 import { RESOLVED_KEPT_MS } from '../storage/alerts/forget-alerts.service';
@@ -17,7 +17,7 @@ const BATCH_CONCURRENCY = 2;
 /** Handles the alerts that Tocsin's evaluators send, through the `alerts` queue or within this process. */
 @Injectable()
 export class EvaluatorAlertsService {
-  private readonly batches = new ConcurrencyLimit(BATCH_CONCURRENCY);
+  private readonly limitBatches = pLimit(BATCH_CONCURRENCY);
 
   constructor(
     private readonly intake: KeptAlertsService,
@@ -34,7 +34,7 @@ export class EvaluatorAlertsService {
     // Evaluators split their messages, but merging can make one large again while it waits in the queue.
     for (const part of splitAlertsMessage(message)) {
       if (part.batch === undefined) await this.store(part);
-      else await this.batches.run(() => this.store(part));
+      else await this.limitBatches(() => this.store(part));
     }
   }
 

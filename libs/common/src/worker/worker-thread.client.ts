@@ -1,5 +1,5 @@
-import { ConcurrencyLimit } from '../time/concurrency-limit';
 import { Worker, type WorkerOptions } from 'node:worker_threads';
+import pLimit from 'p-limit';
 import { type Log, type LogFields, type LogLevel, nullLog } from '../log/log';
 import { type Calls, Channel, type Tasks } from './channel.client';
 import { getWorkerUrl } from './worker-file';
@@ -29,7 +29,7 @@ export interface WorkerLimits {
  */
 export class WorkerThread<Served extends Tasks> {
   private thread: Thread | null = null;
-  private readonly oneAtATime = new ConcurrencyLimit(1);
+  private readonly oneAtATime = pLimit(1);
   private isClosed = false;
 
   /** `name` identifies the worker's bundle; see `getWorkerUrl`. */
@@ -44,8 +44,8 @@ export class WorkerThread<Served extends Tasks> {
     input: Parameters<Served[Name]>[0],
     calls: Calls = {},
   ): Promise<TaskResult<Awaited<ReturnType<Served[Name]>>>> {
-    if (this.oneAtATime.waitingCount >= (this.limits.maxWaiting ?? 16)) return { kind: 'busy' };
-    const result = await this.oneAtATime.run(() => this.runNow(task, input, calls));
+    if (this.oneAtATime.pendingCount >= (this.limits.maxWaiting ?? 16)) return { kind: 'busy' };
+    const result = await this.oneAtATime(() => this.runNow(task, input, calls));
     return result as TaskResult<Awaited<ReturnType<Served[Name]>>>;
   }
 

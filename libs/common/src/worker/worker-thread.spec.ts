@@ -76,6 +76,8 @@ describe('WorkerThread', () => {
   it('ends all tasks on close', async () => {
     open();
     const results = [thread.run('loop', undefined), thread.run('double', 1)];
+    // Let the first task start.
+    await Promise.resolve();
     await thread.close();
     expect(await Promise.all(results)).toEqual([
       { kind: 'stopped', reason: 'the server shuts down' },

@@ -1,6 +1,6 @@
 import { clamp } from '@tocsin/common/order';
 import { type Clock, resultWithin } from '@tocsin/common/time/clock';
-import { ConcurrencyLimit } from '@tocsin/common/time/concurrency-limit';
+import pLimit from 'p-limit';
 import type { Datasource } from '../../datasource/datasource';
 import type { Rule, RuleGroup } from '../../rules/rule-group';
 
@@ -82,6 +82,6 @@ export class BackgroundChecks<Result extends object | boolean> {
  */
 export function limitCheckQueries(datasource: Datasource): Datasource['query'] {
   const share = Math.floor((datasource.maxConcurrency ?? Infinity) / 4);
-  const limit = new ConcurrencyLimit(clamp(share, 1, MAX_CONCURRENT_QUERIES));
-  return (...query) => limit.run(() => datasource.query(...query));
+  const limit = pLimit(clamp(share, 1, MAX_CONCURRENT_QUERIES));
+  return (...query) => limit(() => datasource.query(...query));
 }

@@ -1,7 +1,7 @@
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { sleep } from '@tocsin/common/time/clock';
-import { ConcurrencyLimit } from '@tocsin/common/time/concurrency-limit';
 import { NO_DATA } from '@tocsin/labels/alert';
+import pLimit from 'p-limit';
 import { describe, expect, it } from 'vitest';
 import type { Datasource } from '../../datasource/datasource';
 import { SeriesDatasource } from '../../datasource/series-datasource.client';
@@ -32,7 +32,7 @@ async function play({ rules, metrics, checkQueryMs, untilMinute, isPaused }: Sce
   const clock = new FakeClock(0);
   const series = Object.entries(metrics).map(([name, values]) => `${name}{job="node",instance="a"} ${values}`);
   const source: Datasource = new SeriesDatasource(loadSeries(series).all);
-  const limit = new ConcurrencyLimit(MAX_CONCURRENCY);
+  const limit = pLimit(MAX_CONCURRENCY);
   let longestRuleWaitMs = 0;
   const respond: Datasource['query'] = async (expr, atMs, signal) => {
     if (rules.some((rule) => rule.expr === expr)) longestRuleWaitMs = Math.max(longestRuleWaitMs, clock.nowMs() - atMs);
@@ -41,7 +41,7 @@ async function play({ rules, metrics, checkQueryMs, untilMinute, isPaused }: Sce
   };
   const datasource: Datasource = {
     maxConcurrency: MAX_CONCURRENCY,
-    query: (...query) => limit.run(() => respond(...query)),
+    query: (...query) => limit(() => respond(...query)),
   };
   const group = aRuleGroup({ rules });
   const { service, sender } = anEvaluator({ clock, datasource, onNoData: null, groups: () => [group] });

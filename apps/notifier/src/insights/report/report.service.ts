@@ -2,10 +2,10 @@ import { Injectable } from '@nestjs/common';
 import type { Rules } from '@tocsin/api/rules';
 import type { TimelineKind } from '@tocsin/api/timeline';
 import { Clock } from '@tocsin/common/time/clock';
-import { ConcurrencyLimit } from '@tocsin/common/time/concurrency-limit';
 import { runInSlices } from '@tocsin/common/time/slices';
 import { DAY_MS } from '@tocsin/common/time/units';
 import { isResolved } from '@tocsin/labels/alert';
+import pLimit from 'p-limit';
 import { ActiveConfig } from '../../config/active-config';
 import { EvaluatorClient, loadData } from '../../ingest/evaluator-client/evaluator.client';
 import { AlertStore } from '../../storage/alerts/alert-store';
@@ -29,7 +29,7 @@ const LEAD_MS = DAY_MS;
 @Injectable()
 export class ReportService {
   /** A report holds the events of its period in memory, so only one is built at a time. */
-  private readonly builds = new ConcurrencyLimit(1);
+  private readonly oneAtATime = pLimit(1);
 
   constructor(
     private readonly queries: TimelineQueriesService,
@@ -41,7 +41,7 @@ export class ReportService {
 
   /** Builds the report of a period. If the evaluator is unavailable, the advice doesn't take the rules into account. */
   build(query: ReportQuery): Promise<BuiltReport> {
-    return this.builds.run(async () => {
+    return this.oneAtATime(async () => {
       const source = await this.readSource(query.fromMs);
       return runInSlices(buildReport(source, query));
     });

@@ -1,9 +1,9 @@
 import { Injectable } from '@nestjs/common';
 import { Log, createFailureLog } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
-import { ConcurrencyLimit } from '@tocsin/common/time/concurrency-limit';
 import { HttpClient } from '@tocsin/http/client/http-client.client';
 import { isSuccess } from '@tocsin/http/client/http-result';
+import pLimit from 'p-limit';
 import { JSON_HEADERS } from '../../receivers/sending/http.sender';
 import { readSetting } from '../../receivers/sending/secret-file.loader';
 import { OutgoingContext } from '../../receivers/sending/sender';
@@ -46,7 +46,7 @@ type PressResult =
 export class ButtonPressesService {
   private readonly failures;
   private readonly replyFailures;
-  private readonly replies = new ConcurrencyLimit(MAX_OPEN_REPLIES);
+  private readonly limitReplies = pLimit(MAX_OPEN_REPLIES);
 
   constructor(
     private readonly actions: LinkedActionsService,
@@ -102,17 +102,15 @@ export class ButtonPressesService {
     const reply = press.buildReply(formatChatReply(state, this.clock.nowMs()));
     const { responseUrl } = press;
     if (responseUrl === undefined) return reply;
-    if (this.replies.waitingCount >= MAX_WAITING_REPLIES) return null;
+    if (this.limitReplies.pendingCount >= MAX_WAITING_REPLIES) return null;
     // Don't wait for the reply, because Slack shows an error unless its own request ends within three seconds.
-    this.replies
-      .run(() => this.replyInSlack(responseUrl, reply))
-      .then(
-        () => this.replyFailures.recovered('Replied to a button press', { chat: 'slack' }),
-        (error: unknown) =>
-          this.replyFailures.failed('Cannot reply to a button press; the press itself was handled', error, {
-            chat: 'slack',
-          }),
-      );
+    this.limitReplies(() => this.replyInSlack(responseUrl, reply)).then(
+      () => this.replyFailures.recovered('Replied to a button press', { chat: 'slack' }),
+      (error: unknown) =>
+        this.replyFailures.failed('Cannot reply to a button press; the press itself was handled', error, {
+          chat: 'slack',
+        }),
+    );
     return null;
   }
 
