@@ -1,7 +1,7 @@
 import type { Acknowledgement } from '@tocsin/api/acknowledgements';
 import type { Alert, Group } from '@tocsin/api/live-events';
 import { countIf } from '@tocsin/common/collections';
-import { NO_DATA } from '@tocsin/labels/alert';
+import { NO_DATA } from '@tocsin/labels/no-data';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { getSeverity, getSeverityRank, type Severity } from '@tocsin/labels/severity';
 import type { AlertsAndGroups, Groups, Snapshot } from './snapshot';
