@@ -113,7 +113,7 @@ export const PROGRAMS = [
     name: 'curl',
     packages: ['curl'],
     commands: ['curl'],
-    usedBy: /^test\/processes\/system\/(cli|documented-commands|metrics-examples)\.spec\.ts/,
+    usedBy: /^test\/processes\/system\/(cli|documented-commands|metrics-examples|webhook-guide)\.spec\.ts/,
     isForLongTests: true,
   },
   {

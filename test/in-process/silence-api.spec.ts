@@ -134,6 +134,17 @@ describe('tocsin silence expire --created-by', () => {
 
 describe("a command's token", () => {
   it.each([
+    ['ci', '403'],
+    ['ops', '404'],
+  ])(
+    'of %s gets %s for the body of an unknown failed notification, which only admins may read',
+    async (login, status) => {
+      const environment = { TOCSIN_TOKEN: `tocsin_${login}`, TOCSIN_NOTIFIER_URL: notifier.url };
+      expect((await tocsinWith(environment, 'failed-notifications', 'show', 'a-1')).err).toContain(`: ${status}`);
+    },
+  );
+
+  it.each([
     ['the first line of a file', 'wrong', 'token-file', 'tocsin_ci\r\n  - { name: ci }\n'],
     ['an http_config', 'wrong', 'http.config.file', 'authorization: { credentials: tocsin_ci }'],
     ['TOCSIN_TOKEN if the http_config has none', 'tocsin_ci', 'http.config.file', 'follow_redirects: true'],

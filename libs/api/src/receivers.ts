@@ -115,13 +115,35 @@ export interface FailedNotification {
   readonly error: string;
   /** When it failed, RFC 3339. */
   readonly failedAt: string;
+  /** False if a retry would send nothing, for example because the alerts have resolved or are silenced. */
+  readonly canRetry: boolean;
+}
+
+/** The response to `GET /api/tocsin/v1/failed-notifications/{id}`. */
+export interface FailedNotificationDetail extends FailedNotification {
+  /** The last request of a webhook. Absent for other integrations, if none was made, or if it is no longer kept. */
+  readonly request?: WebhookRequest;
+}
+
+/** A request that a webhook didn't accept. */
+export interface WebhookRequest {
+  /** The value of the headers `Idempotency-Key` and `webhook-id`. */
+  readonly messageId: string;
+  /** The JSON text of the body, up to 64 KiB. */
+  readonly body: string;
+  /** The size of the body as it was sent. */
+  readonly totalBytes: number;
+  /** Whether the end of `body` was cut off, so that it isn't valid JSON. */
+  readonly isTruncated: boolean;
+  /** Whether `body` has `<redacted>` in place of secrets or of the tokens of signed links. */
+  readonly isRedacted: boolean;
 }
 
 /** The response to `POST /api/tocsin/v1/failed-notifications/{id}/retry` and `POST …/failed-notifications/retry?receiver=NAME`. */
 export interface RetryResult {
   /** The number of failed notifications that are being retried, by flushing their alert groups right away. */
   readonly retried: number;
-  /** The number of failed notifications that are not retried, because all alerts in their groups are resolved. */
+  /** The number of failed notifications that are not retried, because nothing is left to send; see `canRetry`. */
   readonly ended: number;
 }
 

@@ -32,6 +32,7 @@ const EXPECTED: readonly (readonly [route: RegExp, allowed: readonly string[]])[
   [/^GET \/api\/tocsin\/v1\/me$/, ['idle', ...ROLES]],
   [/^GET \/metrics$/, ROLES],
   [/\/-\/(?:reload|snapshot)$|\/audit$|\/links\/revoke$|\/receivers\/x\/test$|\/senders\/x$|\/admin\/wipe$/, ['admin']],
+  [/^GET .*\/failed-notifications\/x$/, ['admin']],
   [/^GET /, READERS],
   [/^POST \/api\/v[12]\/alerts$/, SENDERS],
   [/(?:\/metrics|\/pushgateway|\/prometheus)(?:\/x)?$|\/write$|\/push$/, SENDERS],

@@ -74,7 +74,14 @@ async function firstEvents({ body }: Response): Promise<string> {
   return text;
 }
 
-const TABLES = ['due-log-groups', 'due-log-deliveries', 'notification-log', 'timeline', 'silences'];
+const TABLES = [
+  'due-log-groups',
+  'due-log-deliveries',
+  'notification-log',
+  'timeline',
+  'silences',
+  'rows:failed-requests',
+];
 
 /** Returns the lines of the stored state. */
 export function stateLines(notifier: ClockedNotifier): string[] {

@@ -319,11 +319,14 @@ describe('the silences page', () => {
 });
 
 describe('the receivers page', () => {
-  it('retries a failed notification and sends a test', async () => {
+  it('shows and retries a failed notification, and sends a test', async () => {
     const rejected = anAlert({ alertname: 'Rejected' }, { startsAtMs: Date.now() });
     await post('alerts', [rejected]);
     await page.goto(`${notifier.url}/#/receivers`);
     await page.getByText('rejecting was not notified').waitFor();
+    await button('Show request').click();
+    await page.getByRole('region', { name: 'Body' }).getByText('"alertname": "Rejected"').waitFor();
+    await page.keyboard.press('Escape');
     await rejectingSink.behave({ kind: 'accept' });
     await button('Retry').click();
     await page.getByText('rejecting was not notified').waitFor({ state: 'detached' });

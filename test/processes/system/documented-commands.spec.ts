@@ -52,9 +52,14 @@ const BEFORE: Readonly<Record<string, string>> = {
     'DTEND;TZID=Europe/Berlin:20270104T090000' 'RRULE:FREQ=WEEKLY;INTERVAL=2' END:VEVENT END:VCALENDAR > old.ics`,
 };
 
+/** `webhook-guide.spec.ts` runs its commands. */
+const NEEDS_PROGRAM = 'docs/webhooks.md';
+
 const otherPages = ['docs/', 'docs/reference/', 'docs/reference/receivers/']
   .flatMap((directory) => readdirSync(ROOT + directory).map((name) => directory + name))
-  .filter((page) => page.endsWith('.md') && page !== NEEDS_PACKAGES && !TUTORIALS.includes(page));
+  .filter(
+    (page) => page.endsWith('.md') && page !== NEEDS_PACKAGES && page !== NEEDS_PROGRAM && !TUTORIALS.includes(page),
+  );
 
 const canRun = (command: string) => !Object.values(NOT_RUN).some((pattern) => pattern.test(command));
 

@@ -14,6 +14,7 @@ const failedNotification = (id: string, failedAt: string) => ({
   groupKey: 'k',
   groupLabels: { job: 'db "1"', alertname: 'DiskFull' },
   reason: 'first notification',
+  canRetry: true,
   attempts: 4,
   error: 'unexpected status code 503:\n busy\n',
   failedAt,
@@ -68,7 +69,7 @@ describe('tocsin failed-notifications', () => {
   it('retries all failed notifications of a receiver', async () => {
     expect(await tocsin('failed-notifications', 'retry', '--receiver=team & co')).toEqual({
       code: 0,
-      out: '3 queued for retry\n1 not retried: all alerts resolved\n',
+      out: '3 queued for retry\n1 not retried: nothing is left to send\n',
       err: '',
     });
   });
@@ -88,7 +89,7 @@ describe('tocsin failed-notifications', () => {
 
   it('rejects unknown commands and flags', async () => {
     expect((await tocsin('failed-notifications', 'delete')).err).toBe(
-      "tocsin: error: unknown command 'failed-notifications delete': expected 'failed-notifications list', 'failed-notifications retry' or 'failed-notifications dismiss', try --help\n",
+      "tocsin: error: unknown command 'failed-notifications delete': expected 'failed-notifications list', 'failed-notifications show', 'failed-notifications retry' or 'failed-notifications dismiss', try --help\n",
     );
     expect((await tocsin('failed-notifications', 'dismiss')).err).toBe(
       "tocsin: error: required argument 'ID…' not provided, try --help\n",

@@ -1,11 +1,16 @@
-import type { FailedNotification, FailedNotifications, RetryResult } from '@tocsin/api/receivers';
+import type {
+  FailedNotification,
+  FailedNotificationDetail,
+  FailedNotifications,
+  RetryResult,
+} from '@tocsin/api/receivers';
 import { formatLabelSet } from '@tocsin/labels/label-set';
 import { callNotifier } from '../client/call-api';
 import { forEachId } from '../command-line/arguments';
 import { type RunCommand, UsageError } from '../command-line/command';
 import { formatEventTime } from '../command-line/local-time';
 import type { FlagValues } from '../command-line/parse-flags';
-import { formatOutput, formatTitledTable } from '../command-line/text-output';
+import { formatOutput, formatTitledTable, stripControlCharacters } from '../command-line/text-output';
 
 const PAGE_SIZE = 1_000;
 
@@ -15,7 +20,34 @@ export const listFailedNotifications: RunCommand = async (flags, _args, console)
   return 0;
 };
 
-/** Runs `tocsin failed-notifications retry`. The exit code is 1 if an ID is unknown; the others are still retried. */
+/** Runs `tocsin failed-notifications show`. Standard output has only the request's body, so that it can be piped. */
+export const showFailedNotification: RunCommand = async (flags, [id = ''], console) => {
+  if (id === '') throw new UsageError('expected an ID; `tocsin failed-notifications` lists them');
+  const failed = await request<FailedNotificationDetail>(flags, 'GET', `/${encodeURIComponent(id)}`);
+  if (flags.text('output') !== 'json') console.err(describeFailure(stripControlCharacters(failed)));
+  // The copy that `formatOutput` passes on has lost white space, so this reads the original.
+  console.out(formatOutput(flags, failed, () => getBody(failed)));
+  return 0;
+};
+
+function describeFailure({ integration, error, request: sent }: FailedNotificationDetail): string {
+  const lines = [`${integration} failed: ${error}`];
+  if (sent) lines.push(`Message ID: ${sent.messageId}`);
+  if (sent?.isRedacted) lines.push('tocsin: warning: secrets and signed links in the body are redacted');
+  if (sent?.isTruncated) lines.push(`tocsin: warning: the body is cut off; the request had ${sent.totalBytes} bytes`);
+  return `${lines.join('\n')}\n`;
+}
+
+/** Throws a `UsageError` if there is no body. */
+function getBody({ request: sent }: FailedNotificationDetail): string {
+  if (sent === undefined) throw new UsageError('no body is stored; Tocsin keeps only the latest requests of webhooks');
+  return sent.body;
+}
+
+/**
+ * Runs `tocsin failed-notifications retry`. The exit code is 1 if an ID can't be retried, or if the receiver has failed
+ * notifications of which none can.
+ */
 export const retryFailedNotifications: RunCommand = async (flags, ids, console) => {
   const receiver = flags.text('receiver');
   if (ids.length > 0 === (receiver !== ''))
@@ -30,8 +62,10 @@ export const retryFailedNotifications: RunCommand = async (flags, ids, console) 
     'POST',
     `/retry?receiver=${encodeURIComponent(receiver)}`,
   );
-  console.out(`${retried} queued for retry\n`);
-  if (ended > 0) console.out(`${ended} not retried: all alerts resolved\n`);
+  const notRetried = `${ended} not retried: nothing is left to send`;
+  if (retried === 0 && ended > 0) throw new UsageError(`${notRetried}; use 'tocsin failed-notifications dismiss ID'`);
+  console.out(retried === 0 ? `No failed notifications for ${receiver}.\n` : `${retried} queued for retry\n`);
+  if (ended > 0) console.out(`${notRetried}\n`);
   return 0;
 };
 

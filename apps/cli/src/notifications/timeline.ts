@@ -1,4 +1,4 @@
-import { type TimelineEvent, type TimelinePage } from '@tocsin/api/timeline';
+import { getMessageId, type TimelineEvent, type TimelinePage } from '@tocsin/api/timeline';
 import { callNotifier } from '../client/call-api';
 import { type RunCommand } from '../command-line/command';
 import { formatEventTime } from '../command-line/local-time';
@@ -22,12 +22,14 @@ export function formatTimeline({ events }: TimelinePage): string {
   return events.length === 0 ? 'No events.\n' : formatEvents(events.toReversed());
 }
 
-/** Formats events as a table, in the given order. The receiver and the group's labels follow each message. */
+/** Formats events as a table, in the given order. Each ends with its receiver, group labels, and message ID. */
 export function formatEvents(events: readonly TimelineEvent[]): string {
-  const rows = events.map(({ at, kind, message, receiver = '', groupKey = '' }) => {
+  const rows = events.map(({ at, kind, message, receiver = '', groupKey = '', detail = {} }) => {
     // A group key starts with the matchers of its route, which say less than the receiver does.
     const groupLabels = groupKey.replace(/^.*?\}:(?=\{)/, '');
     const context = [receiver, groupLabels].filter((part) => part !== '{}' && !message.includes(part));
+    const messageId = getMessageId({ detail });
+    if (messageId !== null) context.push(`message ID ${messageId}`);
     return [formatEventTime(at), kind, [message, ...context].join('  ')];
   });
   return formatTitledTable([['TIME', 'KIND', 'EVENT'], ...rows]);

@@ -4,10 +4,11 @@ import { Secret } from '@tocsin/config/secret';
 import { excerpt } from '@tocsin/http/client/http-result';
 import { redact } from '@tocsin/http/client/redact';
 import type { DeliveryOutcome } from '../storage/notifications/delivery';
-import type { Integration, Notification, OnResponse } from '../storage/notifications/integration';
+import type { Integration, Notification, OnRequest, OnResponse } from '../storage/notifications/integration';
 import { describeIntegration, type IntegrationConfig, type SenderCode, settings } from './integration-kinds';
 import { wantsAcknowledgements } from './integrations/webhook/webhook.schema';
 import { HttpSender } from './sending/http.sender';
+import { listActionTokens } from './sending/redact-request';
 import { type Attempt, type IntegrationContext, NotSent, rejected } from './sending/sender';
 import type { KindTraits } from './settings/integration-settings.schema';
 import { DefaultText } from './templates/default-text';
@@ -45,6 +46,7 @@ export function buildIntegration(
     notification: Notification,
     signal: AbortSignal,
     onResponse?: OnResponse,
+    onRequest?: OnRequest,
   ): Promise<DeliveryOutcome> {
     const unknownAs = traits.isForPrograms ? 'resolved' : 'unknown';
     const facts = new NotificationFacts(notification, receiver, context.externalUrl(), unknownAs);
@@ -56,7 +58,7 @@ export function buildIntegration(
       return rendered.message;
     };
     const outcome = await sender
-      .send({ integrationKey: described.key, notification, facts, signal, render, onResponse })
+      .send({ integrationKey: described.key, notification, facts, signal, render, onRequest, onResponse })
       .catch((error: unknown) => (error instanceof NotSent ? error.outcome : Promise.reject(error)));
     return withShortErrors(outcome, notification, templateError);
   }
@@ -65,8 +67,12 @@ export function buildIntegration(
     ...described,
     ignoresAcknowledgements: ignoresAcknowledgements(configured, context.templates),
     hashSettings: () => (settingsHash ??= hash('sha256', JSON.stringify(config, revealValue))),
-    notify(notification, signal, onResponse) {
-      const outcome = attempt(notification, signal, onResponse).finally(() => running.delete(outcome));
+    notify(notification, signal, onResponse, onRequest) {
+      // The bodies of other kinds can have credentials, such as routing keys, and are of no use to a developer.
+      const onWebhookRequest = configured.kind === 'webhook' ? onRequest : undefined;
+      const outcome = attempt(notification, signal, onResponse, onWebhookRequest).finally(() =>
+        running.delete(outcome),
+      );
       running.add(outcome);
       return outcome;
     },
@@ -118,7 +124,7 @@ function withShortErrors(
       ? outcome
       : { ...outcome, fallbackReason: excerpt(fallbackReason, MAX_ERROR_LENGTH) };
   }
-  const message = excerpt(redact(outcome.message, actionSecrets(notification)), MAX_ERROR_LENGTH);
+  const message = excerpt(redact(outcome.message, listActionTokens(notification)), MAX_ERROR_LENGTH);
   if (templateError === null) return { ...outcome, message };
   // Mention the template error, too. A receiver often rejects the fallback message because it lacks a value that the
   // failed template should have provided.
@@ -136,15 +142,6 @@ function builtInMessage({ isForPrograms, incidents }: KindTraits, facts: Notific
   return facts.notification.acknowledgement === undefined || incidents === 'updated'
     ? null
     : buildAcknowledgedMessage(facts);
-}
-
-/**
- * Returns the tokens of the notification's links and buttons. They must be redacted from errors, which can echo the
- * request, because anyone who has them can acknowledge and silence the alerts.
- */
-function actionSecrets(notification: Notification): string[] {
-  const { links, buttons } = notification.alarmActions ?? notification;
-  return Object.values({ ...links, ...buttons }).map((text: string) => text.slice(text.lastIndexOf('/') + 1));
 }
 
 /** The integrations of one configuration, which can be looked up by key or by receiver. */

@@ -9,6 +9,7 @@ interface DialogProps {
   readonly title: string;
   /** While true, the dialog can't be closed, so that the user doesn't miss a failure. */
   readonly isSending?: boolean;
+  readonly isWide?: boolean;
   readonly onClose: () => void;
   readonly children: ReactNode;
 }
@@ -17,7 +18,7 @@ interface DialogProps {
  * Renders a modal that is open for as long as it is mounted. It restores the previous focus on unmount, because Mantine
  * does that only for modals that were mounted before they opened.
  */
-export function Dialog({ title, isSending = false, onClose, children }: DialogProps) {
+export function Dialog({ title, isSending = false, isWide = false, onClose, children }: DialogProps) {
   const [before] = useState(() => document.activeElement);
   useEffect(
     () => () => {
@@ -26,7 +27,7 @@ export function Dialog({ title, isSending = false, onClose, children }: DialogPr
     [before],
   );
   return (
-    <Modal opened onClose={() => isSending || onClose()} title={title} size="29rem">
+    <Modal opened onClose={() => isSending || onClose()} title={title} size={isWide ? '48rem' : '29rem'}>
       {children}
     </Modal>
   );

@@ -1,4 +1,5 @@
 import { Button } from '@mantine/core';
+import { getMessageId } from '@tocsin/api/timeline';
 import { useSettings } from '../browser/local-storage.client';
 import { LinkedText } from '../components/links';
 import { NotLoaded } from '../components/states';
@@ -19,7 +20,7 @@ export function Timeline({ query, limit }: { query: TimelineQuery; limit?: numbe
   return (
     <>
       <ol className={classes.events}>
-        {foldRepeated(events).map(({ latest: { id, at, kind, message }, count, since }) => (
+        {foldRepeated(events).map(({ latest: { id, at, kind, message, detail = {} }, count, since }) => (
           <li key={id} data-kind={kind}>
             <ClockTime at={at} seconds />
             <span>
@@ -30,6 +31,7 @@ export function Timeline({ query, limit }: { query: TimelineQuery; limit?: numbe
                   ({count} times since <ClockTime at={since} seconds />)
                 </span>
               )}
+              <MessageId id={getMessageId({ detail })} />
             </span>
           </li>
         ))}
@@ -41,4 +43,10 @@ export function Timeline({ query, limit }: { query: TimelineQuery; limit?: numbe
       )}
     </>
   );
+}
+
+/** Shows enough of a webhook message's ID to find it in the receiver's log, and the whole ID on hover. */
+function MessageId({ id }: { id: string | null }) {
+  if (id === null) return null;
+  return <span className="dimmed" title={id}>{` · message ID ${id.slice(0, 12)}…`}</span>;
 }

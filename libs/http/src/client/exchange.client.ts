@@ -37,6 +37,8 @@ export interface HttpRequest {
   readonly redirectsAsGet?: boolean | undefined;
   /** Secrets in headers and body. They are removed from the result if the server repeats them. */
   readonly secrets?: readonly string[] | undefined;
+  /** Gets the secrets that the `http_config` adds, before the request is sent. Not called if they are unavailable. */
+  readonly onCredentials?: ((secrets: readonly string[]) => void) | undefined;
   /**
    * The part of the URL that the user configured, if Tocsin appended a path or parameters to it. Only this part can be
    * secret, so the rest stays readable in errors. Default: the whole URL.

@@ -63,8 +63,9 @@ export class AttemptDeliveryService {
     // Free the concurrency slot before storing the outcome, because the receiver can already take the next
     // notification.
     admitted.leave();
-    if (outcome.kind === 'delivered') await outcomes.delivered(claimed, delivery, alerts, outcome);
-    else await outcomes.failed(claimed, delivery, outcome, call?.retryAtMs);
+    const sent = { ...delivery, messageId: outcome.messageId };
+    if (outcome.kind === 'delivered') await outcomes.delivered(claimed, sent, alerts, outcome);
+    else await outcomes.failed(claimed, sent, outcome, call?.retryAtMs);
   }
 
   /** Pages a phone for the alerts that are still open after the page's wait. Drops the page if there are none. */

@@ -1,6 +1,6 @@
 import type { Clock } from '@tocsin/common/time/clock';
 import type { DeliveryOutcome } from '../../storage/notifications/delivery';
-import type { Integration, Notification, OnResponse } from '../../storage/notifications/integration';
+import type { Integration, Notification, OnRequest, OnResponse } from '../../storage/notifications/integration';
 
 /** Runs delivery attempts with a timeout, and can cancel those in progress. */
 export class DeliveryAttempts {
@@ -13,6 +13,7 @@ export class DeliveryAttempts {
     notification: Notification,
     timeoutMs: number,
     onResponse?: OnResponse,
+    onRequest?: OnRequest,
   ): Promise<DeliveryOutcome> {
     const attempt = new AbortController();
     this.running.set(attempt, integration);
@@ -20,7 +21,7 @@ export class DeliveryAttempts {
       attempt.abort(new DOMException(`timed out after ${timeoutMs} ms`, 'TimeoutError')),
     );
     try {
-      return await integration.notify(notification, attempt.signal, onResponse);
+      return await integration.notify(notification, attempt.signal, onResponse, onRequest);
     } finally {
       timer.cancel();
       this.running.delete(attempt);

@@ -23,6 +23,7 @@ import {
 } from '../../storage/notifications/notification-record';
 import { describeNotifyReason, formatAlertCounts } from '../../storage/timeline/alert-events';
 import { Timeline, type TimelineEvent } from '../../storage/timeline/timeline-event';
+import { FailedRequestsService } from '../failed-requests/failed-requests.service';
 import { filterAddedAlerts } from '../flush-steps/notify-of-changes';
 import { NotifierMetrics } from '../notifier.metrics';
 
@@ -33,6 +34,8 @@ export interface Delivery<Listed extends AlertReference = AlertReference> {
   readonly pending: PendingNotification<Listed>;
   /** The previous notification that this integration delivered for the group, or null if there is none. */
   readonly previous: DeliveredNotification | null;
+  /** The ID of a webhook's message, once it has been sent. */
+  readonly messageId?: string | undefined;
 }
 
 const MAX_LOGGED_KEY_LENGTH = 2_000;
@@ -57,6 +60,7 @@ export class DeliveryReportService {
     readonly metrics: NotifierMetrics,
     private readonly timeline: Timeline,
     private readonly log: Log,
+    private readonly failedRequests?: FailedRequestsService,
   ) {}
 
   /** Reports a delivery of `alerts`. `fallbackReason` is null unless a fallback message was sent. */
@@ -156,7 +160,10 @@ export class DeliveryReportService {
     const level = isNew(this.permanentFailures, integration, reason) ? 'error' : 'debug';
     this.log[level]('Notify for alerts failed', { ...toLogFields(delivery, attempts), err: error });
     const message = `notification to ${describeIntegration(integration.key)} failed (${pending.reason}): ${error}`;
-    this.record(delivery, nowMs, 'failed', message, { attempts, failure: reason });
+    // If the retries have run out, an earlier attempt has sent the message, perhaps on another notifier.
+    const key = { groupId: delivery.groupId, integration: integration.key, sequence: pending.sequence };
+    const messageId = delivery.messageId ?? this.failedRequests?.get(key)?.messageId;
+    this.record({ ...delivery, messageId }, nowMs, 'failed', message, { attempts, failure: reason });
   }
 
   /** Reports the recipients that a mail server rejected or deferred when it accepted an email for the others. */
@@ -212,7 +219,7 @@ export class DeliveryReportService {
   }
 
   private record(
-    { integration, groupId, pending }: Delivery,
+    { integration, groupId, pending, messageId }: Delivery,
     atMs: number,
     kind: TimelineEvent['kind'],
     message: string,
@@ -232,6 +239,7 @@ export class DeliveryReportService {
         reason,
         sequence,
         groupLabels: group.groupLabels,
+        ...(messageId !== undefined && { messageId }),
         ...(loudness === 'call' && { calledAtMs }),
         ...(group.receiver !== integration.receiver && { groupReceiver: group.receiver }),
         ...detail,

@@ -19,16 +19,16 @@ export class FailedNotificationRequestsService {
   async retryReceiver(receiver: string, caller: Identity): Promise<RetryResult> {
     const result = await this.failures.retryReceiver(receiver, (id) => this.mayRetry(caller, id));
     const summary = `retried the failed notifications of ${receiver}`;
-    if (result.retried + result.ended > 0) await this.audit.record(caller, { action: 'retry', id: receiver, summary });
+    if (result.retried > 0) await this.audit.record(caller, { action: 'retry', id: receiver, summary });
     return result;
   }
 
-  /** Retries one failed notification. Throws an HTTP error if it is unknown or another team's, or its alerts have ended. */
+  /** Retries one failed notification. Throws an HTTP error if it is unknown or another team's, or can't be retried. */
   async retry(id: string, caller: Identity): Promise<RetryResult> {
     if (!this.mayRetry(caller, id)) throw outsideOfOnly(caller);
     const result = await this.failures.retry(id);
     if (result === null) throw unknownId(id);
-    if (result.ended > 0) throw badRequest('not retried: all alerts of the group have ended');
+    if (result.ended > 0) throw badRequest('not retried: nothing is left to send; dismiss the notification instead');
     await this.audit.record(caller, { action: 'retry', id, summary: 'retried a failed notification' });
     return result;
   }
@@ -62,6 +62,7 @@ function outsideOfOnly({ only }: Identity): ProblemError {
   });
 }
 
-function unknownId(id: string): ProblemError {
+/** Returns the 404 error for an unknown failed notification. */
+export function unknownId(id: string): ProblemError {
   return new ProblemError({ kind: 'not-found', message: `unknown failed notification ${quote(id)}` });
 }

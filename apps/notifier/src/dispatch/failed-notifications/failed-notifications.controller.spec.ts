@@ -4,6 +4,7 @@ import { AuditLog, NO_AUDIT_LOG } from '@tocsin/http/server/access/audit-log';
 import { HttpServer } from '@tocsin/http/server/http-server.handler';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { FailedNotificationPage } from '../../storage/notifications/notification-log';
+import { FailedRequestsService } from '../failed-requests/failed-requests.service';
 import { FailedNotificationsController } from './failed-notifications.controller';
 import { FailedNotificationRequestsService } from './failed-notification-requests.service';
 import { FailedNotificationsService } from './failed-notifications.service';
@@ -32,7 +33,8 @@ let calls: unknown[][] = [];
 let server: HttpServer;
 let url: string;
 
-const service: Pick<FailedNotificationsService, 'list' | 'retry' | 'retryReceiver' | 'dismiss'> = {
+const service: Pick<FailedNotificationsService, 'list' | 'retry' | 'retryReceiver' | 'dismiss' | 'canRetry'> = {
+  canRetry: () => true,
   list: async (...args) => {
     calls.push(['list', ...args]);
     return page;
@@ -56,6 +58,7 @@ const service: Pick<FailedNotificationsService, 'list' | 'retry' | 'retryReceive
   controllers: [FailedNotificationsController],
   providers: [
     FailedNotificationRequestsService,
+    { provide: FailedRequestsService, useValue: {} },
     { provide: AuditLog, useValue: NO_AUDIT_LOG },
     { provide: FailedNotificationsService, useValue: service },
   ],
@@ -92,6 +95,7 @@ describe('/api/tocsin/v1/failed-notifications', () => {
           attempts: 4,
           error: 'unexpected status code 503: busy',
           failedAt: '2026-01-01T00:00:00.000Z',
+          canRetry: true,
         },
       ],
       next: '0123 x',
@@ -116,7 +120,7 @@ describe('/api/tocsin/v1/failed-notifications', () => {
   it.each([
     ['POST', '/unknown-1/retry', 404, 'unknown failed notification "unknown-1"'],
     ['DELETE', '/unknown-1', 404, 'unknown failed notification "unknown-1"'],
-    ['POST', '/ended-1/retry', 400, 'not retried: all alerts of the group have ended'],
+    ['POST', '/ended-1/retry', 400, 'not retried: nothing is left to send; dismiss the notification instead'],
     ['POST', '/retry', 400, 'parameter receiver: expected the name of a receiver'],
     ['POST', '/retry?receiver=a&receiver=b', 400, 'parameter receiver: given more than once'],
     ['POST', '/retry?receivers=a', 400, 'unknown parameter receivers; available: receiver'],

@@ -10,7 +10,8 @@ import { Operation } from '@tocsin/http/server/operation.decorator';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import * as z from 'zod';
 import { type FailedNotificationEntry, toFailedNotificationId } from '../../storage/notifications/notification-log';
-import { FailedNotificationRequestsService } from './failed-notification-requests.service';
+import { FailedRequestsService } from '../failed-requests/failed-requests.service';
+import { FailedNotificationRequestsService, unknownId } from './failed-notification-requests.service';
 import { FailedNotificationsService } from './failed-notifications.service';
 
 const listQuery = z.strictObject({
@@ -25,6 +26,7 @@ export class FailedNotificationsController {
   constructor(
     private readonly service: FailedNotificationsService,
     private readonly requests: FailedNotificationRequestsService,
+    private readonly failedRequests: FailedRequestsService,
   ) {}
 
   @Get()
@@ -39,7 +41,28 @@ export class FailedNotificationsController {
     @Query(new QueryPipe(listQuery)) { limit, cursor }: Parsed<typeof listQuery>,
   ): Promise<api.FailedNotifications> {
     const { entries, next } = await this.service.list(limit, cursor ?? '');
-    return { failedNotifications: entries.map(failedNotificationJson), next };
+    return {
+      failedNotifications: entries.map((entry) => failedNotificationJson(entry, this.service.canRetry(entry))),
+      next,
+    };
+  }
+
+  @Get(':id')
+  // A custom payload can have secrets that Tocsin doesn't recognize.
+  @Requires('admin', 'Reading a failed request')
+  @RouteFlags({ needsState: true })
+  @Operation({
+    id: 'getFailedNotification',
+    summary: "Returns a failed notification, with the body of a webhook's request",
+    response: 'FailedNotificationDetail',
+    errors: { 404: 'There is no such notification.' },
+  })
+  async get(@Param('id') id: string): Promise<api.FailedNotificationDetail> {
+    const entry = await this.service.find(id);
+    if (entry === null) throw unknownId(id);
+    const { groupId, integration, failed } = entry;
+    const request = this.failedRequests.get({ groupId, integration, sequence: failed.sequence });
+    return { ...failedNotificationJson(entry, this.service.canRetry(entry)), ...(request && { request }) };
   }
 
   @Post('retry')
@@ -65,7 +88,7 @@ export class FailedNotificationsController {
     id: 'retryNotification',
     summary: 'Retries a failed notification',
     response: 'RetryResult',
-    errors: { 400: 'All alerts of its group have ended.', 404: 'There is no such notification.' },
+    errors: { 400: 'Nothing is left to send.', 404: 'There is no such notification.' },
   })
   retry(@Caller() caller: Identity, @Param('id') id: string): Promise<api.RetryResult> {
     return this.requests.retry(id, caller);
@@ -85,7 +108,7 @@ export class FailedNotificationsController {
   }
 }
 
-function failedNotificationJson(entry: FailedNotificationEntry): api.FailedNotification {
+function failedNotificationJson(entry: FailedNotificationEntry, canRetry: boolean): api.FailedNotification {
   const { groupId, integration, failed } = entry;
   const { receiver, groupKey, groupLabels, reason, attempts, error, atMs } = failed;
   return {
@@ -99,5 +122,6 @@ function failedNotificationJson(entry: FailedNotificationEntry): api.FailedNotif
     attempts,
     error,
     failedAt: formatRfc3339Millis(atMs),
+    canRetry,
   };
 }

@@ -78,13 +78,13 @@ describe('FailedNotificationsService', () => {
     expect(await ids()).toEqual([id]);
   });
 
-  it('sends nothing at a retry if the alert has resolved', async () => {
+  it('does not retry a first notification whose alert has just resolved, because it would send nothing', async () => {
     const [id = ''] = await rejectAlerts('a');
     await fixture.resolve('a');
-    expect(await fixture.failedNotifications.retry(id)).toEqual({ retried: 1, ended: 0 });
+    expect(await fixture.failedNotifications.retry(id)).toEqual({ retried: 0, ended: 1 });
     await fixture.clock.advance(20 * MINUTE_MS);
     expect(fixture.summaries()).toEqual(['firing a']);
-    expect(await ids()).toEqual([]);
+    expect(await ids()).toEqual([id]);
   });
 
   it('does not retry if all alerts of the group are resolved, and keeps the failed notification', async () => {

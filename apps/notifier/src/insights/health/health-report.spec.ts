@@ -20,7 +20,14 @@ function reported(targets: Partial<TargetsHealth> = {}, rules: Partial<RulesHeal
   };
 }
 
-const DELIVERIES = { failed: 0, retrying: [], unfinishedGroups: [], waitingPhones: [], deliveredAt: TIME };
+const DELIVERIES = {
+  failed: 0,
+  canRetry: true,
+  retrying: [],
+  unfinishedGroups: [],
+  waitingPhones: [],
+  deliveredAt: TIME,
+};
 const HEALTHY: HealthFacts = {
   evaluator: reported(),
   members: [],

@@ -1,6 +1,7 @@
 import { Module } from '@nestjs/common';
 import { ConfigModule } from '../../config/config.module';
 import { DispatchModule } from '../../dispatch/dispatch.module';
+import { FailedNotificationsModule } from '../../dispatch/failed-notifications/failed-notifications.module';
 import { EvaluatorModule } from '../../ingest/evaluator-client/evaluator.module';
 import { IngestModule } from '../../ingest/ingest.module';
 import { SendersModule } from '../../ingest/senders/senders.module';
@@ -19,7 +20,16 @@ import { UnloadedChangesService } from './unloaded-changes.service';
 
 /** Checks whether monitoring works, from the targets to the notifications. */
 @Module({
-  imports: [ConfigModule, DispatchModule, EvaluatorModule, IngestModule, LinksModule, SendersModule, TimelineModule],
+  imports: [
+    ConfigModule,
+    DispatchModule,
+    EvaluatorModule,
+    FailedNotificationsModule,
+    IngestModule,
+    LinksModule,
+    SendersModule,
+    TimelineModule,
+  ],
   controllers: [HealthController],
   providers: [
     ConfigFilesService,

@@ -81,6 +81,8 @@ function describeReloadError({ location }: FailedReload): string {
 export interface DeliveryFacts {
   /** The number of notifications that Tocsin has given up on, and that no one has retried or dismissed. */
   readonly failed: number;
+  /** Whether retrying them would send anything. */
+  readonly canRetry: boolean;
   /** The integrations that have notifications waiting after a failed attempt, with the error of that attempt. */
   readonly retrying: readonly { readonly integration: string; readonly error: string }[];
   /** The keys of the groups whose deliveries repeatedly didn't finish in the last hour, latest first. */
@@ -97,7 +99,9 @@ export function checkNotifications(facts: DeliveryFacts | null): CheckResult {
   const { failed, retrying, unfinishedGroups, waitingPhones, deliveredAt } = facts;
   const findings: Finding[] = [];
   if (failed > 0) {
-    const detail = ['Tocsin has stopped retrying. Fix the receiver, and then retry or dismiss the notifications.'];
+    const detail = facts.canRetry
+      ? ['Tocsin has stopped retrying. Fix the receiver, and then retry or dismiss the notifications.']
+      : ['Nothing is left to send. Fix the receiver, and then dismiss the notifications.'];
     findings.push({ status: 'warning', title: `${formatCount(failed, 'notification')} failed`, detail });
   }
   const [first] = retrying;

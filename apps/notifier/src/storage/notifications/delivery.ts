@@ -96,7 +96,7 @@ type Retryable = Failure & {
 };
 
 /** The outcome of an attempt that the receiver accepted. */
-export interface Delivered {
+export interface Delivered extends Identified {
   kind: 'delivered';
   /** If a fallback message was sent, the error from the template or from the receiver that rejected the original. */
   fallbackReason?: string;
@@ -111,7 +111,12 @@ export interface Delivered {
   redirectedTo?: string;
 }
 
-interface Failure {
+interface Identified {
+  /** The ID of a webhook's message. Absent for other integrations, and if no request was made. */
+  messageId?: string;
+}
+
+interface Failure extends Identified {
   reason: FailureReason;
   message: string;
   /** The request was sent, but no response came: the receiver may have accepted the notification. */

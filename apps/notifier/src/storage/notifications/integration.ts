@@ -1,3 +1,4 @@
+import type { WebhookRequest } from '@tocsin/api/receivers';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { OnMuted } from '../../routing/route';
 import type { DeliveryLimits, DeliveryOutcome } from './delivery';
@@ -39,9 +40,14 @@ export interface Integration {
   readonly afterMs?: number | undefined;
   /**
    * Makes one delivery attempt, which ends when `signal` aborts. Receiver and network errors are returned, not thrown.
-   * `onResponse` gets the response to each request that isn't read-only.
+   * `onResponse` gets the response to each request that isn't read-only, and `onRequest` gets a webhook's request.
    */
-  notify(notification: Notification, signal: AbortSignal, onResponse?: OnResponse): Promise<DeliveryOutcome>;
+  notify(
+    notification: Notification,
+    signal: AbortSignal,
+    onResponse?: OnResponse,
+    onRequest?: OnRequest,
+  ): Promise<DeliveryOutcome>;
   /** Waits for the notifications in flight, then closes the connections. */
   close(): Promise<void>;
 }
@@ -57,6 +63,17 @@ export interface ReceiverResponse {
 
 /** A callback that gets the receiver's response to each request of a delivery attempt. */
 export type OnResponse = (response: ReceiverResponse) => void;
+
+/** A request to a webhook. */
+export interface SentRequest {
+  /** The value of the headers `Idempotency-Key` and `webhook-id`. */
+  readonly messageId: string;
+  /** Returns the request as it may be stored. */
+  redact(): WebhookRequest;
+}
+
+/** A callback that gets a webhook's request just before it is sent. */
+export type OnRequest = (request: SentRequest) => void;
 
 /** Returns the key `receiver/kind/index`, such as `team/slack/0`, which identifies an integration in stored state. */
 export function integrationKey(receiver: string, kind: string, index: number): string {

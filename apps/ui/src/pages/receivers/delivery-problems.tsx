@@ -4,7 +4,7 @@ import type { FailedNotification, FailedNotifications } from '@tocsin/api/receiv
 import { toIntegrationName } from '@tocsin/api/timeline';
 import { formatCount } from '@tocsin/common/format-count';
 import { joinNonEmpty } from '@tocsin/common/text';
-import { type ReactElement, useMemo } from 'react';
+import { type ReactElement, useMemo, useState } from 'react';
 import { useAccess } from '../../access/use-access';
 import { requestChange } from '../../api/request.client';
 import { Card, LimitedList, ProblemRow } from '../../components/card';
@@ -18,6 +18,7 @@ import {
   type ReceiverStatus,
 } from '../../receivers/receiver-status';
 import { ClockTime } from '../../time/times';
+import { RequestDialog } from './request-dialog';
 
 const MAX_FAILED = 200;
 export const FAILED_PATH = `tocsin/v1/failed-notifications?limit=${MAX_FAILED}`;
@@ -138,13 +139,14 @@ interface FailedRowProps {
   readonly notification: FailedNotification;
   /** The receiver or person whose integration failed. Undefined if there is none. */
   readonly receiver: ReceiverStatus | undefined;
-  /** Whether the notification's group has no firing alerts, so that there is nothing to retry. */
+  /** Whether the notification's group has no firing alerts. */
   readonly hasEnded: boolean;
 }
 
 function FailedRow({ notification, receiver, hasEnded }: FailedRowProps) {
-  const { id, integration, group, groupLabels, attempts, error, failedAt } = notification;
-  const { mayRespond, mayActOn } = useAccess();
+  const { id, integration, group, groupLabels, attempts, error, failedAt, canRetry } = notification;
+  const { mayRespond, mayActOn, isAdmin } = useAccess();
+  const [isRequestShown, setRequestShown] = useState(false);
   const { alerts } = useLive();
   const members = useMemo(() => alerts.filter(({ groups }) => groups.includes(group)), [alerts, group]);
   const mayDismiss = members.length === 0 ? mayRespond : mayActOn(members);
@@ -159,6 +161,7 @@ function FailedRow({ notification, receiver, hasEnded }: FailedRowProps) {
   const { isPending, mutate } = mutation;
   // An escalation that paged no one is also listed. It has no integration, and made no attempts.
   const { receiver: name } = toIntegrationName(integration);
+  const isWebhook = integration.split('/').at(-2) === 'webhook';
   const cannotBePaged = receiver?.isPerson === true && isUnreachable(receiver);
   const attemptsText = attempts === 0 ? 'before an attempt could finish' : `after ${formatCount(attempts, 'attempt')}`;
   const subject = Object.values(groupLabels).join(', ');
@@ -184,7 +187,13 @@ function FailedRow({ notification, receiver, hasEnded }: FailedRowProps) {
       note={joinNonEmpty([subject, hasEnded ? 'alerts ended' : ''], ' · ')}
       detail={detail}
     >
-      {mayRespond && !hasEnded && (
+      {isAdmin && isWebhook && (
+        <Button size="xs" aria-label={`Show request ${accessibleName}`} onClick={() => setRequestShown(true)}>
+          Show request
+        </Button>
+      )}
+      {isRequestShown && <RequestDialog path={path} onClose={() => setRequestShown(false)} />}
+      {mayRespond && canRetry && (
         <Button size="xs" aria-label={`Retry ${accessibleName}`} loading={isPending} onClick={() => mutate('retry')}>
           Retry
         </Button>
