@@ -52,7 +52,7 @@ export function missingLines(documented: readonly string[], output: string): str
       .replace(/\b\d\d:\d\d(:\d\d)?\b/g, 'TIME')
       .replace(/\b\d+ ms\b/g, 'MS')
       .replace(/\b[A-Z][a-z]{2} \d{1,2} [A-Z][a-z]{2}(?= TIME)/g, 'DAY')
-      .replace(/\b[A-Z][a-z]{2} \d{4}-\d\d-\d\d TIME [\w+-]+/g, 'DATE')
+      .replace(/\b[A-Z][a-z]{2} \d{4}-\d\d-\d\d TIME [A-Z+-][\w+-]*/g, 'DATE')
       .replace(/\s+/g, ' ')
       .trim();
   const lines = output.split('\n').map(plain);
