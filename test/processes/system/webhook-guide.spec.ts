@@ -25,6 +25,8 @@ describe('the commands of docs/webhooks.md', () => {
     // `python-client.spec.ts` runs the part between these two.
     const [setup = '', rest = ''] = GUIDE.split(/^## Generate types$.*^## Ignore duplicates$/ms);
 
+    // There is no evaluator to reload, and another test may run one at the default address.
+    await reader.run('export TOCSIN_EVALUATOR_URL=$TOCSIN_NOTIFIER_URL');
     await configure('receivers: [{ name: tickets }]');
     await reader.follow({ kind: 'command', text: 'tocsin notifier', output: [] });
     await configure(/```yaml\n([^`]*)/.exec(setup)![1]!);
