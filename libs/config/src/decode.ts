@@ -244,8 +244,12 @@ type Fields = Readonly<Record<string, Decoder<unknown>>>;
 
 /**
  * Returns a decoder for a map with these fields. It reports unknown keys, duplicate keys, and missing required fields.
+ * `adviceByKey` says what to write instead of the unknown keys that people often try.
  */
-export function object<F extends Fields>(fields: F): Decoder<{ [K in keyof F]: Decoded<F[K]> }> {
+export function object<F extends Fields>(
+  fields: F,
+  adviceByKey?: ReadonlyMap<string, string>,
+): Decoder<{ [K in keyof F]: Decoded<F[K]> }> {
   const known = new Map(Object.entries(fields));
   // A string written in place of the map may be the secret itself, as in `authorization: Bearer …`.
   const hides = Object.values(fields).find((field) => field.hides)?.hides;
@@ -256,10 +260,13 @@ export function object<F extends Fields>(fields: F): Decoder<{ [K in keyof F]: D
       if (entries === undefined) return undefined;
       for (const [key, { keyOffset, value }] of entries) {
         if (known.has(key)) continue;
+        const advice = adviceByKey?.get(key.toLowerCase());
         context.reportKey(
           keyOffset,
           value.path,
-          describeUnknownField(key, [...known.keys()], findParentFields(key, fields)),
+          advice
+            ? `unknown field ${quote(key)}; ${advice}`
+            : describeUnknownField(key, [...known.keys()], findParentFields(key, fields)),
         );
       }
       const values: Record<string, unknown> = {};

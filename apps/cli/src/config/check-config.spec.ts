@@ -17,6 +17,56 @@ describe('tocsin check config', () => {
     });
   });
 
+  /** Checks a configuration with this receiver, which can call the partial `body`. */
+  function checkReceiver(receiver: object, ...flags: string[]) {
+    const file = join(folder, 'receiver.yml');
+    writeFileSync(join(folder, 'body.hbs'), '{"impact": "{{commonAnnotations.impact}}" }');
+    const global = { smtp_smarthost: 'mail.test:25', smtp_from: 'a@mail.test' };
+    const receivers = [{ name: 'team', ...receiver }];
+    writeFileSync(file, JSON.stringify({ global, templates: ['body.hbs'], route: { receiver: 'team' }, receivers }));
+    return tocsin('check', 'config', file, ...flags);
+  }
+
+  it.each([
+    ['go', { subject: 'Alert' }, 'headers: { Subject: … }'],
+    ['go', { template_language: 'handlebars' }, 'set it on the receiver'],
+    ['go', { html: '{{> body}}' }, 'set template_language: handlebars'],
+    ['go', { text: '{{upper commonLabels.job}}' }, 'set template_language: handlebars'],
+    ['handlebars', { html: '{{#each alerts}}{{generatorURL}}{{/each}}' }, 'did you mean "links.source"'],
+    ['handlebars', { html: '{{> mail}}' }, 'list mail.hbs under templates'],
+  ])('names the fix for an email in %s with %j', async (template_language, own, fix) => {
+    const { err } = await checkReceiver({ template_language, email_configs: [{ to: 'b@mail.test', ...own }] });
+    expect(err).toContain(fix);
+  });
+
+  it.each([
+    ['handlebars', '{"text": "{{commonAnnotations.summary}}" }', /breaks this JSON.*the json helper/],
+    ['handlebars', '{{> body}}', /breaks this JSON/],
+    ['handlebars', { tags: '[{{#each alerts}}"{{labels.disk}}",{{/each}}]' }, /breaks this JSON/],
+    ['handlebars', '[{{#each alerts}}{{json name}}{{/each}}]', /invalid JSON/],
+    ['go', '{"text": "{{ .CommonAnnotations.summary }}"}', /breaks this JSON.*toJson/],
+    ['go', '{"text": {{ .CommonAnnotations.summary | toJson }}}', /^$/],
+    ['handlebars', '{"text": {{json commonAnnotations.summary}}, "status": "{{status}}" }', /^$/],
+    ['handlebars', '{{> webhook.default.payload}}', /^$/],
+    ['handlebars', { text: '[{{commonLabels.job}}] "{{title}}"' }, /^$/],
+  ])('finds out whether an alert can break the %s payload %j', async (template_language, payload, warning) => {
+    const { err } = await checkReceiver({
+      template_language,
+      webhook_configs: [{ url: 'http://hook.test/', payload }],
+    });
+    expect(err).toMatch(warning);
+  });
+
+  it.each([
+    [{ html: '{{> body}}' }, [], 0],
+    [{ html: '{{> body}}' }, ['--lint-fatal'], 3],
+    [{ html: '{{> body}}' }, ['--lint-fatal', '--no-lint'], 0],
+    [{}, ['--lint-fatal'], 0],
+    [{ subject: 'Alert' }, ['--lint-fatal'], 1],
+  ])('exits for an email with %j and the flags %j with %i', async (own, flags, code) => {
+    expect(await checkReceiver({ email_configs: [{ to: 'b@mail.test', ...own }] }, ...flags)).toMatchObject({ code });
+  });
+
   it('names the right command for an on-call file', async () => {
     const file = join(folder, 'oncall.yml');
     writeFileSync(file, 'people: {}\n');

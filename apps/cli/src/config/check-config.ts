@@ -3,6 +3,7 @@ import { nullLog, describeError } from '@tocsin/common/log/log';
 import { formatFindings } from '@tocsin/config/yaml-document';
 import { loadConfigs, type LoadedConfig } from '@tocsin/notifier/config/config.loader';
 import { type Console, type RunCommand, UsageError } from '../command-line/command';
+import type { FlagValues } from '../command-line/parse-flags';
 import { describeInput, readInput, STANDARD_INPUT } from '../command-line/read-input';
 import { readEnabledFeatures } from '../options/features';
 import { readConfigOptions } from '../options/local-config';
@@ -15,6 +16,18 @@ import { printFailure, printWarnings } from './print-check';
  * Runs `tocsin check config`. The output follows `amtool check-config`, or `promtool check config` for prometheus.yml.
  */
 export const checkConfig: RunCommand = async (flags, files, console) => {
+  // Files that pass the check print nothing but their warnings to standard error.
+  let hasWarnings = false;
+  const err = (text: string): void => {
+    hasWarnings ||= text.trim() !== '';
+    console.err(text);
+  };
+  await checkFiles(flags, files, { out: (text) => console.out(text), err });
+  return hasWarnings && flags.isOn('lint-fatal') ? 3 : 0;
+};
+
+/** Checks each file according to its kind, and prints the results. Throws `UsageError` if any is invalid. */
+async function checkFiles(flags: FlagValues, files: readonly string[], console: Console): Promise<void> {
   const { matcherMode } = readEnabledFeatures(flags);
   const options = { matcherMode, ...readConfigOptions(flags), isForOtherMachine: true };
   const lints = new Set(['duplicate-rules'] as const);
@@ -77,8 +90,7 @@ export const checkConfig: RunCommand = async (flags, files, console) => {
   if (added !== undefined && !hasNotifierConfig) {
     throw new UsageError(`--${added} was not checked; add the alertmanager.yml that it belongs to`);
   }
-  return 0;
-};
+}
 
 /**
  * Loads a `--web.config.file` and its certificates as a server does. Prints the result, and returns whether it is

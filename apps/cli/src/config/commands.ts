@@ -1,5 +1,5 @@
 import type { Command } from '../command-line/command';
-import { optOut, singleSection, text } from '../command-line/flag';
+import { optIn, optOut, singleSection, text } from '../command-line/flag';
 import { LOOKBACK_FLAG, RETENTION_FLAG } from '../options/evaluator-flags';
 import { CONFIG_FLAGS } from '../options/local-config';
 
@@ -9,9 +9,10 @@ export const CONFIG_COMMANDS: readonly Command[] = [
     args: 'FILE…',
     summary: 'Checks configuration files, files of silences, or manifests.',
     details:
-      'Prints every error with its file, line, and column, and exits with 1 if there are any. Warnings do not affect the exit code. Use - as FILE to read standard input.',
+      'Prints every error with its file, line, and column, and exits with 1 if there are any. Exits with 3 for warnings if --lint-fatal is set. Use - as FILE to read standard input.',
     sections: singleSection(
       optOut('lint', 'Warn about valid settings that are probably mistakes, such as unreachable routes.'),
+      optIn('lint-fatal', 'Exit with 3 if there are warnings, such as a template that fails.'),
       ...CONFIG_FLAGS,
       RETENTION_FLAG,
       LOOKBACK_FLAG,

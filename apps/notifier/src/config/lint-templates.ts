@@ -1,3 +1,4 @@
+import { getOrAdd } from '@tocsin/common/collections';
 import { Secret } from '@tocsin/config/secret';
 import { getSourceText, type YamlDocument, type YamlLocation } from '@tocsin/config/yaml-document';
 import { isScalar } from 'yaml';
@@ -5,28 +6,48 @@ import type { IntegrationConfig } from '../receivers/integration-kinds';
 import { type Receiver, toSectionKey } from '../receivers/receiver.schema';
 import { DEFAULT_TEMPLATES } from '../receivers/templates/default-templates';
 import { listTypicalGroups } from '../receivers/templates/examples';
-import { suggestFunctionFix, redactTemplateError } from '../receivers/templates/template-errors';
+import { suggestTemplateFix, redactTemplateError } from '../receivers/templates/template-errors';
 import type { TemplateForm } from '../receivers/templates/templates';
+import { findJsonProblem } from './lint-json';
 import type { LintFinding, NotifierConfig } from './notifier-config';
 
 /**
- * Renders every receiver's templates with sample notifications, and reports the templates that fail. An error in a
+ * Renders every receiver's templates with sample notifications, and reports those that fail or break JSON. An error in a
  * default template is reported at the position of the integration. If `findsUndefined` is false, calls to undefined
  * templates aren't reported.
  */
 export function lintTemplates(config: NotifierConfig, document: YamlDocument, findsUndefined = true): LintFinding[] {
   const findings: LintFinding[] = [];
   const errorOf = errorFinder(config);
+  const jsonProblems = new Map<string, string>();
+
+  function findProblem(template: Template, receiver: Receiver): Pick<LintFinding, 'code' | 'message'> | null {
+    const { source, mayBeJson } = template;
+    const language = receiver.templateLanguage;
+    const error = errorOf(template, receiver);
+    if (error !== null) {
+      if (!findsUndefined && UNDEFINED.test(error)) return null;
+      const fix = suggestTemplateFix(error, source, language);
+      return { code: 'template-fails', message: `template error, the fallback message would be sent: ${error}${fix}` };
+    }
+    if (!mayBeJson) return null;
+    const message = getOrAdd(
+      jsonProblems,
+      `${language} ${source}`,
+      () => findJsonProblem(source, language, config) ?? '',
+    );
+    return message === '' ? null : { code: 'template-breaks-json', message };
+  }
+
   for (const [at, receiver] of config.receivers.entries()) {
     for (const integration of receiver.integrations) {
       const path = ['receivers', at, toSectionKey(integration.kind), integration.index];
       for (const template of listTemplates(integration)) {
-        const error = errorOf(template, receiver);
-        if (error === null || (!findsUndefined && UNDEFINED.test(error))) continue;
+        const problem = findProblem(template, receiver);
+        if (problem === null) continue;
         const offset =
           findText(document, document.findClosest(path), template.source)?.offset ?? document.findOffset(path);
-        const message = `template error, the fallback message would be sent: ${error}${suggestFunctionFix(error)}`;
-        findings.push({ ...document.position(offset), path, code: 'template-fails', message });
+        findings.push({ ...document.position(offset), path, ...problem });
       }
     }
   }
@@ -95,7 +116,12 @@ interface Template {
   readonly form: TemplateForm;
   /** Whether the source is a secret, which error messages must not quote. */
   readonly isSecret: boolean;
+  /** Whether a result that is JSON is sent as an object or a list. */
+  readonly mayBeJson: boolean;
 }
+
+/** The settings whose templates can write JSON. */
+const JSON_SETTINGS: ReadonlySet<string> = new Set(['webhook.payload', 'pagerduty.details', 'jira.fields']);
 
 /** Settings that are not templates, even if they contain `{{`. */
 const NOT_TEMPLATES: ReadonlySet<string> = new Set(['httpConfig', 'oauth2', 'signing', 'limits', 'tls', 'sigv4']);
@@ -104,7 +130,9 @@ const NOT_TEMPLATES: ReadonlySet<string> = new Set(['httpConfig', 'oauth2', 'sig
 export function listTemplates({ kind, config }: IntegrationConfig): Template[] {
   const found: Template[] = [];
   for (const [field, value] of Object.entries(config)) {
-    if (!NOT_TEMPLATES.has(field)) addTemplates(found, value, isHtml(kind, field, config) ? 'html' : 'text');
+    if (NOT_TEMPLATES.has(field)) continue;
+    const form = isHtml(kind, field, config) ? 'html' : 'text';
+    addTemplates(found, value, { form, mayBeJson: JSON_SETTINGS.has(`${kind}.${field}`) });
   }
   return found;
 }
@@ -116,12 +144,12 @@ function isHtml(kind: IntegrationConfig['kind'], field: string, config: object):
   return (kind === 'pushover' && html === true) || (kind === 'telegram' && parseMode === 'HTML');
 }
 
-function addTemplates(found: Template[], value: unknown, form: TemplateForm): void {
+function addTemplates(found: Template[], value: unknown, usage: Pick<Template, 'form' | 'mayBeJson'>): void {
   const isSecret = value instanceof Secret;
   const source = isSecret ? value.reveal() : value;
   if (typeof source === 'string') {
-    if (source.includes('{{')) found.push({ source, form, isSecret });
+    if (source.includes('{{')) found.push({ source, isSecret, ...usage });
   } else if (typeof source === 'object' && source !== null) {
-    for (const inner of Object.values(source)) addTemplates(found, inner, form);
+    for (const inner of Object.values(source)) addTemplates(found, inner, usage);
   }
 }

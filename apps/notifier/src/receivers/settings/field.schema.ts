@@ -63,10 +63,11 @@ export function tocsinField<T>(of: Field<T>): Field<T> {
 export function section<F extends FieldTable>(
   fields: F,
   checks: (values: ValuesOf<F>) => Checks = () => [],
+  adviceByKey?: ReadonlyMap<string, string>,
 ): Decoder<ValuesOf<F>> {
   const entries = Object.entries(fields).map(([name, field]) => ({ ...field, name, key: getKey(name, field) }));
   const decoders = Object.fromEntries(entries.map(({ key, decoder }) => [key, decoder]));
-  return custom(object(decoders), (raw, report) => {
+  return custom(object(decoders, adviceByKey), (raw, report) => {
     const values = Object.fromEntries(entries.map(({ name, key }) => [name, raw[key]])) as ValuesOf<F>;
     const errors = listViolations(checks(values));
     for (const error of errors) report(error);

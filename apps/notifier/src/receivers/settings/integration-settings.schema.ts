@@ -76,6 +76,8 @@ interface SettingsSpec<F extends FieldTable, P extends object> extends KindTrait
   /** Default of `send_resolved`. */
   readonly sendResolved: boolean;
   readonly fields: F;
+  /** What to write instead of the unknown keys that people often try, by key. */
+  readonly advice?: Readonly<Record<string, string>>;
   /** Validates one `<kind>_configs` entry as written in the file, before it inherits from `global`. */
   checks?(written: Written<F>): Checks;
   /** Returns the fields that differ from the written ones, for example because they are inherited from `global`. */
@@ -120,7 +122,8 @@ export function integrationSettings<F extends FieldTable, P extends object = obj
     ...tocsinFields,
   };
   const checks = (values: object): Checks => spec.checks?.(values as Written<F>) ?? [];
-  const entry = section(fields, checks) as Decoder<Written<F>>;
+  const advice = { template_language: 'set it on the receiver, beside its name, or in global', ...spec.advice };
+  const entry = section(fields, checks, new Map(Object.entries(advice))) as Decoder<Written<F>>;
 
   function complete(written: Written<F>, global: GlobalConfig): Complete<F, P> {
     const { delivery, ...own } = written;

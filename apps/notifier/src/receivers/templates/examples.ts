@@ -99,6 +99,17 @@ interface TypicalGroup {
   readonly facts: NotificationFacts;
 }
 
+/** A text that breaks JSON, HTML, and Markdown unless it is escaped. */
+export const HOSTILE_TEXT = '"orders" is <b>down</b> & *full*\nC:\\data';
+
+/** Returns a group of a firing and a resolved alert, both with these labels and annotations on top of the typical ones. */
+export function createGroupWith(labels: Labels, annotations: Labels): NotificationFacts {
+  const own = { labels: { ...LABELS, ...labels }, annotations: { ...ANNOTATIONS, ...annotations } };
+  const alerts = [alert(own), alert({ ...own, ...resolved })];
+  const notification = createSampleNotification({ alerts, groupLabels: own.labels });
+  return new NotificationFacts(notification, 'receiver', 'https://example.com');
+}
+
 const START_MS = Date.UTC(2026, 0, 1);
 const LABELS: Labels = { alertname: 'TemplateCheck', instance: 'host:9100', job: 'node', severity: 'critical' };
 const ANNOTATIONS: Labels = { description: 'This alert is an example.', summary: 'Template check' };
@@ -111,7 +122,7 @@ function alert(overrides: Partial<NotifiedAlert> = {}): NotifiedAlert {
 const group: Labels = { alertname: 'TemplateCheck' };
 const resolved = { endsAtMs: START_MS + 3_600_000 };
 const many = Array.from({ length: 100 }, (_, at) => alert({ labels: { ...LABELS, instance: `host-${at}:9100` } }));
-const unicode: Labels = { alertname: 'Überlauf 💾', 'ключ.name': '"<&>\u2028\\' };
+const unicode: Labels = { alertname: 'Überlauf 💾', 'ключ.name': `${HOSTILE_TEXT}\u2028\\` };
 
 type TypicalCase = Parameters<typeof createSampleNotification>[0] & { description: string };
 

@@ -33,6 +33,20 @@ export function suggestFunctionFix(error: string): string {
   return `: for a label, write .CommonLabels.${name ?? 'NAME'}; templates of Ansible or Helm must be rendered before`;
 }
 
+/** Matches a partial, a block, or a field of the data, which only Handlebars writes without a leading dot. */
+const HANDLEBARS_TAG =
+  /\{\{[~{]?\s*(?:[>#]|(?:\w+ )?(?:(?:common|group|route)(?:Labels|Annotations)|message\.|links\.|(?:status|title|receiver|alerts|firing|externalUrl)\s*\}\}))/;
+
+/** Returns a hint to append to the error of the template `source`, or '' if the fix isn't known. */
+export function suggestTemplateFix(error: string, source: string, language: 'go' | 'handlebars'): string {
+  if (language === 'go' && HANDLEBARS_TAG.test(source)) {
+    return '; this looks like Handlebars, so set template_language: handlebars on the receiver';
+  }
+  const [, partial] = /partial (\S+) could not be found/.exec(error) ?? [];
+  if (partial === undefined) return suggestFunctionFix(error);
+  return partial.endsWith('.hbs') ? '; leave out .hbs' : `; list ${partial}.hbs under templates`;
+}
+
 const FUNCTIONS: ReadonlySet<string> = new Set(
   Object.keys(createAlertmanagerFunctions({ now: () => instantFromMs(0, UTC), routeLabel: () => '' })),
 );

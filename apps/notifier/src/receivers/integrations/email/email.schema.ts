@@ -46,6 +46,15 @@ export const email = integrationSettings({
       threadByDate: text,
     }),
   },
+  advice: {
+    subject: 'write headers: { Subject: … }',
+    title: 'write headers: { Subject: … }',
+    reply_to: 'write headers: { Reply-To: … }',
+    cc: 'add the address to "to", and write headers: { To: …, Cc: … }',
+    bcc: 'add the address to "to", and list only the visible ones in headers: { To: … }',
+    body: 'use "html" or "text"',
+    message: 'use "html" or "text"',
+  },
   checks: ({ to, headers, threading }) => [
     [!isSet(to), 'missing to address in email config'],
     ...repeatedHeaders(headers),

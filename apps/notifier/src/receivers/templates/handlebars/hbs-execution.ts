@@ -1,7 +1,7 @@
-import { findSimilarName } from '@tocsin/common/errors/input-errors';
 import type { ValueMap } from '@tocsin/go/maps';
 import Handlebars from 'handlebars';
 import { type Helper, OPTIONS } from './hbs-helpers';
+import { findTestedNames, isMisspelled, suggestName } from './hbs-names';
 import { hasName, HbsHtml, isEmpty, MAX_LENGTH, toText } from './hbs-values';
 
 /** An error in a Handlebars template. Its message starts with the position. */
@@ -21,8 +21,18 @@ export class HbsExecution {
   json: unknown;
   /** The output of the last partial. It is template text, so writing it doesn't change `written`. */
   partialOutput: unknown;
+  /** The positions at which a partial tests a name, which may be a parameter that its caller leaves out. */
+  private readonly testedPlaces = new Set<string>();
+  /** Those of `testedPlaces` at which this rendering has found such a parameter. */
+  private readonly omittedPlaces = new Set<string>();
+
+  /** Lets the partial in this file have optional parameters. */
+  addPartial(file: string, text: string): void {
+    for (const position of findTestedNames(text)) this.testedPlaces.add(`${file}:${position}`);
+  }
 
   start(): void {
+    this.omittedPlaces.clear();
     this.budget = new HbsBudget();
     this.written = undefined;
     this.json = undefined;
@@ -34,7 +44,12 @@ export class HbsExecution {
     if (owner == null) return undefined;
     if (Object.hasOwn(owner, name)) return (owner as Record<string, unknown>)[name];
     if (Array.isArray(owner) ? /^\d+$/.test(name) : typeof owner === 'object' && hasName(owner, name)) return undefined;
-    throw new HbsTemplateError(place, unknownName('', name, Object.keys(owner)));
+    if (this.omittedPlaces.has(place)) return undefined;
+    const known = Object.keys(owner);
+    const isOmitted = this.testedPlaces.has(place) && !isMisspelled(name, known);
+    if (!isOmitted) throw new HbsTemplateError(place, unknownName('', name, known));
+    this.omittedPlaces.add(place);
+    return undefined;
   }
 
   write(value: unknown): string {
@@ -53,7 +68,7 @@ export class HbsExecution {
 
 /** Builds the error message for an unknown name, suggesting a similar one from `known`. */
 function unknownName(kind: '' | 'helper ' | 'option ', name: string, known: readonly string[]): string {
-  const similar = findSimilarName(name, known);
+  const similar = suggestName(name, known);
   return `there is no ${kind}"${name}"${similar === null ? '' : `; did you mean "${similar}"?`}`;
 }
 

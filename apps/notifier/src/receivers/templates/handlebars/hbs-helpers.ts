@@ -1,6 +1,6 @@
 import type { ValueMap } from '@tocsin/go/maps';
 import { markdownText, teamsText } from '../field-rules';
-import { httpUrl } from '../links';
+import { httpUrl, urlPart } from '../links';
 import { HTML, type Markup, slackText } from '../markup';
 import { formatInZone } from './date-format';
 import {
@@ -30,7 +30,7 @@ export const HELPERS: Readonly<Record<string, Helper>> = {
   lower: (text) => toText(text).toLowerCase(),
   trim: (text) => toText(text).trim(),
   truncate: (text, length) => truncated(toText(text), requireNumber(length, 'truncate')),
-  replace: (text, from, to) => toText(text).replaceAll(toText(from), toText(to)),
+  replace: (text, from, to) => toText(text).replaceAll(toText(from), () => toText(to)),
   concat: (...parts) => parts.map(toText).join(''),
   default: (value, other) => (isEmpty(value) ? other : value),
   join: (list, separator = ', ') => requireList(list, 'join').map(toText).join(toText(separator)),
@@ -55,6 +55,7 @@ export const HELPERS: Readonly<Record<string, Helper>> = {
 
   /** An HTTP URL, escaped for links; '' for other texts. */
   httpUrl: (text) => httpUrl(toText(text)),
+  urlEncode: (text) => urlPart(toText(text).toWellFormed()),
   /** These three helpers escape plain text for a chat service's markup. */
   markdownText: (text) => markdownText(toText(text)),
   slackText: (text) => slackText(toText(text)),

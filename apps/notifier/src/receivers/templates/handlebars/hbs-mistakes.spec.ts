@@ -7,6 +7,8 @@ import { HbsTemplates } from './hbs-templates';
 const FILES = [
   { name: 'own', text: 'line 1\n{{#each alerts}}{{nme}}{{/each}}\n' },
   { name: 'row', text: '{{labels.instance}} {{mark}}' },
+  { name: 'badge', text: '{{#if color}}{{color}}{{else if showLinks}}links{{else}}{{default link "plain"}}{{/if}}' },
+  { name: 'typo', text: '{{#if firring}}x{{/if}}' },
 ];
 const alerts = [aNotifiedAlert({ labels: { alertname: 'DiskFull', code: '500' } })];
 const facts = new NotificationFacts(aNotification({ alerts }), 'team', 'http://tocsin.test');
@@ -27,6 +29,9 @@ describe('Mistakes in Handlebars templates', () => {
     ['{{date alerts.[0].startAt}}', '1:7: there is no "startAt"; did you mean "startsAt"?'],
     ['{{> own}}', 'own.hbs:2:18: there is no "nme"; did you mean "name"?'],
     ['{{#each alerts}}{{> row}}{{/each}}', 'row.hbs:1:22: there is no "mark"'],
+    ['{{> typo}}', 'typo.hbs:1:6: there is no "firring"; did you mean "firing"?'],
+    ['{{#if color}}x{{/if}}', '1:6: there is no "color"'],
+    ['{{summary}}', '1:2: there is no "summary"; did you mean "commonAnnotations.summary"?'],
     ['{{> onw}}', ' The partial onw could not be found'],
     ['{{links.alert}}', '1:2: there is no "alert"; did you mean "alerts"?'],
     ['{{annotations.summary}}', '1:2: there is no "annotations"; did you mean "commonAnnotations"?'],
@@ -73,6 +78,10 @@ describe('Values in Handlebars templates', () => {
     ['{{#alerts}}{{name}}{{/alerts}}{{#resolved}}x{{else}}none{{/resolved}}', 'DiskFullnone'],
     ['{{#eq status "firing"}}a{{else}}b{{/eq}}{{#contains status "x"}}a{{else}}b{{/contains}}', 'ab'],
     ['{{#each alerts}}{{> row mark="!"}}{{/each}}', ' !'],
+    ['{{> badge}} {{> badge color="red"}} {{#each alerts}}{{> badge}}{{/each}}', 'plain red plain'],
+    ['{{replace "5 USD" "USD" "$& $$"}}', '5 $& $$'],
+    ['?q={{urlEncode "a&b=(ü) #"}}', '?q=a%26b%3D%28%C3%BC%29%20%23'],
+    ['{{groupKey}}', facts.notification.groupKey],
     ['{{#> none}}without the template{{/none}}', 'without the template'],
   ])('%s becomes %s', (source, text) => expect(rendered(source)).toBe(text));
 

@@ -46,6 +46,7 @@ export class HbsTemplates implements Templates {
     }));
     const partials = [WEBHOOK_PAYLOAD, ...own];
     this.engines = { text: this.engineWith(partials, 'text'), html: this.engineWith(partials, 'html') };
+    for (const { name, text } of files) this.execution.addPartial(`${name}.hbs`, text);
   }
 
   private engineWith(partials: readonly (HbsPartial & PrecompileOptions)[], form: TemplateForm): Engine {
