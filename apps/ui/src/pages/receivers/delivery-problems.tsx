@@ -105,7 +105,7 @@ function renderMissedRecipients({ name, integrations }: ReceiverStatus): ReactEl
         note={name}
         detail={
           <>
-            The other recipients got it. Last rejected at <ClockTime at={at} />: {error}
+            Other recipients got it. Last rejected at <ClockTime at={at} />: {error}
           </>
         }
         href={formatReceiverAddress(name)}
