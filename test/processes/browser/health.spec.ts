@@ -125,6 +125,18 @@ describe('the health checks in the web UI', () => {
     await page.context().close();
   }, 120_000);
 
+  it('link from Status only to other screens', async () => {
+    const problems = ['storage', 'targets'].map((check) => ({ check, status: 'warning', title: check, detail: '' }));
+    const json = { ...(await readHealth(tocsin.url)), problems };
+    const { page } = await openPage(browser, `${tocsin.url}/#/status`);
+    await page.route('**/tocsin/v1/health', (route) => route.fulfill({ json }));
+    await page.reload();
+    const list = page.getByRole('list', { name: 'Problems' });
+    await list.getByText('storage').waitFor();
+    expect(await list.getByRole('link', { name: /^Show/ }).allInnerTexts()).toEqual(['Show targets']);
+    await page.context().close();
+  });
+
   it('put an alert first and in red when its escalation has run out, until someone acknowledges it', async () => {
     await send({ alertname: 'ReplicaBehind', team: 'db', severity: 'warning' });
     await send({ alertname: 'CheckoutDown', severity: 'critical' });
