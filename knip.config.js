@@ -44,7 +44,7 @@ export default {
       nx: { config: ['nx.json', 'scripts/project.json'] },
     },
     // This worker thread is the only one whose types no file imports.
-    'libs/state': { entry: ['src/disk/writer.*.ts'] },
+    'libs/state': { entry: ['src/disk/writer.worker.ts'] },
     // Vite puts this file in place of `re2js`.
     'apps/ui': { entry: ['src/filter/regex-engine.client.ts'] },
   },

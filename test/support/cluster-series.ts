@@ -3,7 +3,7 @@ import type { MemorySeries } from '@tocsin/promql-engine/memory-series';
 import type { Random } from './random';
 import type { WrittenSeries } from './write-series';
 
-export const START_MS = 1_750_000_000_000;
+const START_MS = 1_750_000_000_000;
 const INTERVAL_MS = 15_000;
 const SAMPLES = 240;
 export const END_MS = START_MS + SAMPLES * INTERVAL_MS;

@@ -3,7 +3,7 @@ import { type TrueAlert } from './check-notifications';
 
 export const ALERT_NAME = 'Problem';
 export const RULE_INTERVAL_MS = 5_000;
-export const SCRAPE_INTERVAL_MS = 1_000;
+const SCRAPE_INTERVAL_MS = 1_000;
 const GROUP_WAIT_MS = 1_000;
 
 /** A prime, so that each rule group gets several kinds of alert. */

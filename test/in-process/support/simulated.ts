@@ -32,7 +32,7 @@ export function formatNotifications({ startMs, notifications }: Simulation, isNa
 }
 
 /** Summarizes a notification, such as `firing a, b; resolved c`. */
-export function summarizeNotification({ alerts }: SimulatedNotification): string {
+function summarizeNotification({ alerts }: SimulatedNotification): string {
   const named = (isFiring: boolean) =>
     alerts
       .filter(({ endsAtMs }) => (endsAtMs === 0) === isFiring)

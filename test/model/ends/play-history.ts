@@ -8,7 +8,7 @@ import { formatLabelSet } from '@tocsin/labels/label-set';
 import { END_MS, type History, MINUTE_MS, START_MS } from './history';
 
 /** Typical expressions of alerts. */
-export const EXPRESSIONS: Readonly<Record<string, string>> = {
+const EXPRESSIONS: Readonly<Record<string, string>> = {
   Gauge: 'mem_used > 80',
   Rate: 'rate(errors_total[5m]) > 5',
   RateNearThreshold: 'rate(errors_total[5m]) > 8',

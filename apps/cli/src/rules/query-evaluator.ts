@@ -107,7 +107,7 @@ function evaluationsText({ group, rule, evaluations }: EvaluatedRule): string {
 }
 
 /** Formats a duration as in `4ms` or `1.5s`. */
-export function formatSeconds(seconds: number): string {
+function formatSeconds(seconds: number): string {
   return seconds < 1 ? `${Math.round(seconds * 1000)}ms` : `${seconds.toFixed(1)}s`;
 }
 

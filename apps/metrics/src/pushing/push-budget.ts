@@ -22,7 +22,7 @@ const JOB_FACTOR = 4;
 const MAX_SHOWN_JOB_LENGTH = 100;
 
 /** Returns the estimated heap of a pushed group, or 0 for undefined. */
-export function estimateGroupBytes(group: PushedGroup | undefined): number {
+function estimateGroupBytes(group: PushedGroup | undefined): number {
   if (group === undefined) return 0;
   const groupLabelBytes = estimateLabelBytes(group.labels);
   let bytes = GROUP_BYTES;

@@ -51,7 +51,7 @@ export interface TextPattern {
 /** `any`: not checked. A list: each pattern must occur, and each text must match one of them. */
 export type ExpectedTexts = 'any' | 'none' | readonly TextPattern[];
 
-export class ScriptError extends Error {
+class ScriptError extends Error {
   constructor(line: number, message: string) {
     super(`line ${line}: ${message}`);
   }

@@ -43,7 +43,7 @@ function canonicalName(name: string): string {
  * Formats a time. The format can use Moment or Java tokens (`YYYY-MM-DD HH:mm`), a Go layout (`2006-01-02 15:04`),
  * `strftime` directives (`%Y-%m-%d %H:%M`), or the name of a standard (`RFC3339`).
  */
-export function formatDate(instant: Instant, format: string): string {
+function formatDate(instant: Instant, format: string): string {
   const standard = STANDARDS[format.toUpperCase().replace(/[- ]/g, '')];
   if (standard !== undefined) return formatTime(instant, standard);
   if (/%-?[a-z]/i.test(format)) {
