@@ -13,6 +13,8 @@ export default {
   // Only this repository imports our packages, so being listed in `exports` doesn't make a file used.
   includeSubpathExports: true,
   ignoreExportsUsedInFile: { interface: true, type: true },
+  // The generator exports every protobuf message.
+  ignoreIssues: { '**/*_pb.ts': ['exports', 'types'] },
   // Tests run programs that don't come from npm, and a second name for a value is not dead code.
   exclude: ['binaries', 'duplicates'],
   workspaces: {
