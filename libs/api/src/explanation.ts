@@ -17,13 +17,14 @@ export interface Explanation {
    * surprise, such as a file that wasn't reloaded or a route that nearly matched.
    */
   readonly summary: ExplanationSentence;
-  /** What else nearly applied, most important first. If several alerts match, these concern all of them. */
+  /** What else nearly applied, most important first, and who is on call. If several alerts match, these concern all of them. */
   readonly notes: readonly ExplanationSentence[];
   /** Whether the alert is firing, and why or why not. */
   readonly firing: ExplanationSentence;
   /**
    * The first 100 candidates, if several alerts include the requested labels and none has exactly those. Lists firing
    * and pending alerts, or resolved ones if there are no others. The list ends early after about 1 MiB of labels.
+   * The most severe come first. If there are candidates, no alert is explained, so `answers` and `groups` are empty.
    */
   readonly matching: readonly { readonly labels: Labels; readonly state: 'firing' | 'pending' | 'resolved' }[];
   /** A short summary of why each integration was or was not notified. The other fields hold the details. */
@@ -175,6 +176,8 @@ export interface ExplainedGroup {
     /** Present if this is a delayed contact method of someone who was paged, such as `Phone call`. */
     readonly contact?: string;
   }[];
+  /** Present if an acknowledgement keeps the group from reminding anyone of the alert. */
+  readonly isAcknowledged?: true;
   /** When the escalation policy pages again unless someone acknowledges. Present only if all its steps have run. */
   readonly nextReminder?: string;
 }

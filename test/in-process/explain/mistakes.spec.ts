@@ -32,13 +32,13 @@ describe('the summary of an explanation', () => {
     expect(summary.sentence).toBe('Firing since 12:00.');
   });
 
-  it('names a missing label first only if the alert is lost without it', async () => {
-    const hint = 'outed only to team: the alert has no label severity (routes need severity="critical").';
+  it('names a missing label only if the alert is lost without it', async () => {
+    const hint = 'routed only to team: the alert has no label severity (routes need severity="critical").';
     const routes = '{ receiver: pager, matchers: [severity="critical"] }';
     const run = await play({ routes });
-    expect((await explain(run)).notes.map(({ sentence }) => sentence)).toEqual([`R${hint}`]);
+    expect((await explain(run)).notes).toEqual([]);
     await run.notifier.reload(configWith({ routes })(run.sink.url).replace(/name: team, .*/, 'name: team }'));
-    expect((await explain(run)).summary.sentence).toBe(`Firing since 12:00, but r${hint}`);
+    expect((await explain(run)).summary.sentence).toBe(`Firing since 12:00, but ${hint}`);
   });
 
   it('leads with the near miss for an alert that is not firing, and lists further ones as notes', async () => {

@@ -1,3 +1,6 @@
+import type { FiringGroups } from '@tocsin/api/acknowledgements';
+import { tocsin } from '@tocsin/cli/testing/fake-server';
+import { useTimeZone } from '@tocsin/cli/testing/time-zone';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Started } from '../../support/started';
@@ -54,14 +57,60 @@ async function summarize(run: NotifierRun, at: string | null = null): Promise<st
   return (await explain(run, NAME, at)).summary.sentence;
 }
 
-describe('the first sentence about a firing alert', () => {
-  it.each(ON_CALL_MISTAKES)('names the cause: $what', async (mistake) => {
-    expect(await summarize(await play(mistake))).toBe(mistake.summary);
+async function expectSummary(situation: OnCallMistake): Promise<void> {
+  const { summary, notes } = await explain(await play(situation), NAME);
+  expect(summary.sentence).toBe(situation.summary);
+  expect(summary.sentence.split('. ')[0]!.split(' ').length).toBeLessThanOrEqual(26);
+  if (situation.note !== undefined) expect(notes.map(({ sentence }) => sentence)).toContain(situation.note);
+}
+
+describe('the command line', () => {
+  useTimeZone('UTC');
+
+  const print = async ({ notifier }: NotifierRun, ...argv: string[]) =>
+    (await tocsin(...argv, `--notifier.url=${notifier.url}`)).out;
+
+  it('prints the cause, and then what has happened and what comes next', async () => {
+    const run = await play({});
+    const text = await print(run, 'explain', 'DiskFull');
+    const [cause, story, details] = text.split('\n\n');
+    expect(cause).toMatch(/^DiskFull.*: Firing since 12:00, and alice was paged at 12:00:30\.$/);
+    // Notifications of the same instant are recorded in any order.
+    expect(story!.split('\n').sort()).toEqual([
+      '  12:00     Started firing.',
+      '  12:00:30  alice was paged. By webhook.',
+      '  12:00:30  db notified.',
+      '  12:10:30  (upcoming) carol is paged unless someone acknowledges.',
+    ]);
+    expect(details).not.toMatch(/(alice|carol) by webhook/);
+    expect(await print(run, 'explain', 'DiskFull', '--verbose')).toContain('carol by webhook: Will be notified');
+    await acknowledges()(run);
+    expect(await print(run, 'explain', 'DiskFull')).toMatch(/ {2}alice acknowledged.*\n\n/);
+    expect(await print(run, 'explain', 'DiskFull', '--at=2026-01-05T12:00:10Z')).toContain('Started firing.\n\n');
   });
 
-  it.each(ORDINARY)('says who is paged, and finds no fault: $what', async (situation) => {
-    expect(await summarize(await play(situation))).toBe(situation.summary);
+  it.each([
+    ['acknowledged by alice', '{ receiver: db }', 'db'],
+    ['firing', '{ receiver: db, continue: true }, { receiver: chat }', 'chat'],
+    [
+      'acknowledged by alice',
+      '{ receiver: db, continue: true }, { receiver: chat, mute_time_intervals: [workdays] }',
+      'db',
+    ],
+    ['muted', '{ receiver: chat, mute_time_intervals: [workdays] }', 'none'],
+  ])('lists an alert as %s with the routes %s, if acknowledged for %s', async (state, routes, receiver) => {
+    const run = await play({ routes });
+    const path = '/api/tocsin/v1/groups';
+    const { groups } = (await run.notifier.request('GET', `${path}?receiver=${receiver}`)) as FiringGroups;
+    for (const { id } of groups) await run.notifier.request('POST', `${path}/${id}/acknowledgement`, { by: 'alice' });
+    expect(await print(run, 'alert')).toContain(`critical  DiskFull  db1     ${state}  `);
   });
+});
+
+describe('the first sentence about a firing alert', () => {
+  it.each(ON_CALL_MISTAKES)('names the cause: $what', expectSummary);
+
+  it.each(ORDINARY)('says who is paged, and finds no fault: $what', expectSummary);
 
   it('names an on-call file that lies beside the configuration, but is not loaded', async () => {
     expect(await summarize(await play({}, false))).toMatch(
@@ -93,7 +142,7 @@ describe('the first sentence about a firing alert', () => {
     const before = [addsOverride({ until: '5m' })];
     const run = await play({ before, after: [passes('2m'), acknowledges(), passes('20m')] });
     expect(await summarize(run, '2026-01-05T12:01:00Z')).toBe(
-      'Firing since 12:00, and dave was notified by webhook at 12:00:30 (on call in schedule db instead of alice until 12:05, because of an override that bob made).',
+      'Firing since 12:00, and dave was notified instead of alice, because of an override that bob made.',
     );
   });
 });

@@ -21,6 +21,8 @@ export interface OnCallMistake {
   /** What happens after it fires. By default, a minute passes. */
   readonly after?: readonly Step[];
   readonly summary: string;
+  /** One of the notes, with details that the summary leaves out. */
+  readonly note?: string;
 }
 
 /** Has Bob put Dave on call. */
@@ -50,32 +52,30 @@ export const ON_CALL_MISTAKES: readonly OnCallMistake[] = [
   {
     what: 'a forgotten override',
     before: [addsOverride({ until: '30d' })],
-    summary:
-      'Firing since 12:00, and dave was paged by webhook at 12:00:30 (on call in schedule db instead of alice until 2026-02-04 12:00, because of an override that bob made).',
+    summary: 'Firing since 12:00, and dave was paged instead of alice, because of an override that bob made.',
+    note: 'dave is on call in schedule db instead of alice until 2026-02-04 12:00, because of an override that bob made.',
   },
   {
     what: 'a forgotten override in the file',
     schedules: schedule(ALICE, '{ person: dave, start: 2026-01-01, end: 2027-01-01 }'),
-    summary:
-      'Firing since 12:00, and dave was paged by webhook at 12:00:30 (on call in schedule db instead of alice until 2027-01-01 00:00, because of an override in the on-call file).',
+    summary: 'Firing since 12:00, and dave was paged instead of alice, because of an override in the on-call file.',
   },
   {
     what: 'the rotation starts next year',
     schedules: schedule('{ people: [alice, bob], start: 2027-01-04 09:00 }'),
     summary:
-      'Firing since 12:00, but no one is on call in schedule db, because its first shift starts at 2027-01-04 09:00; carol was paged by webhook at 12:00:30.',
+      'Firing since 12:00, but no one is on call in schedule db, because its first shift starts at 2027-01-04 09:00.',
   },
   {
     what: 'the schedule has no location, so its handoff is in UTC',
     schedules: schedule('{ people: [alice, bob], start: 2025-12-29 12:30 }'),
-    summary:
-      'Firing since 12:00, and alice was paged by webhook at 12:00:30 (on call in schedule db until 12:30, with handoffs in UTC).',
+    summary: 'Firing since 12:00, and alice was paged at 12:00:30.',
+    note: 'alice is on call in schedule db until 12:30, with handoffs in UTC.',
   },
   {
     what: '"after" is mistaken for the wait that follows a step',
     policies: policy('{ after: 10m, notify: [schedule: db] }, { after: 20m, notify: [person: carol] }'),
-    summary:
-      'Firing since 12:00, and alice (on call in schedule db) will be paged at 12:10:30, because the first step waits (after 10m).',
+    summary: 'Firing since 12:00, and alice will be paged at 12:10:30, because the first step waits (after 10m).',
   },
   {
     what: 'an acknowledgement without a timeout is forgotten',
@@ -87,15 +87,14 @@ export const ON_CALL_MISTAKES: readonly OnCallMistake[] = [
     what: 'the same person is on call in the primary and the secondary schedule',
     schedules: `${schedule('{ people: [alice, bob], start: 2026-01-01 }')}, backup: { rotations: [{ people: [bob, alice], start: 2025-12-25 }] }`,
     policies: policy('{ notify: [schedule: db] }, { after: 10m, notify: [schedule: backup] }'),
-    summary:
-      'Firing since 12:00, but alice is their own backup, in steps 1 and 2 of the escalation policy db; alice was paged by webhook at 12:00:30 (on call in schedule db).',
+    summary: 'Firing since 12:00, but alice is their own backup, in steps 1 and 2 of the escalation policy db.',
   },
   {
     what: 'a policy without "repeat" is expected to keep paging',
     policies: policy('{ notify: [schedule: db] }'),
     after: [passes('30m')],
     summary:
-      'Firing since 12:00, and alice was paged by webhook at 12:00:30 (on call in schedule db); the escalation policy has no more steps, so the next page is at 16:00:30 (repeat_interval 4h).',
+      'Firing since 12:00, and alice was paged; with no more steps, the next page is at 16:00:30 (repeat_interval 4h).',
   },
   {
     what: 'a route names a person instead of the receiver with the policy',
@@ -112,19 +111,18 @@ export const ON_CALL_MISTAKES: readonly OnCallMistake[] = [
     what: 'the rotations leave a gap',
     schedules: schedule('{ people: [alice], active_time_intervals: [weekend] }'),
     summary:
-      'Firing since 12:00, but no one is on call in schedule db, because this time is outside the active_time_intervals of its rotations; carol was paged by webhook at 12:00:30.',
+      'Firing since 12:00, but no one is on call in schedule db, because this time is outside the active_time_intervals of its rotations.',
   },
   {
     what: 'the rotation for all hours comes before the one for workdays',
     schedules: schedule(`${ALICE}, { people: [bob], active_time_intervals: [workdays] }`),
     summary:
-      'Firing since 12:00, but bob is not on call in schedule db, because the first rotation that applies wins, and an earlier one has no active_time_intervals; alice was paged by webhook at 12:00:30 (on call in schedule db).',
+      'Firing since 12:00, but bob is not on call in schedule db, because the first rotation that applies wins, and an earlier one has no active_time_intervals.',
   },
   {
     what: "an override's last day is expected to be included",
     schedules: schedule(ALICE, '{ person: dave, start: 2026-01-02, end: 2026-01-05 }'),
-    summary:
-      'Firing since 12:00, and alice was paged by webhook at 12:00:30 (on call in schedule db since the override for dave ended at 00:00).',
+    summary: 'Firing since 12:00, and alice was paged, because the override for dave ended at 00:00.',
   },
   {
     what: 'an earlier route to a chat lacks continue',
@@ -132,7 +130,7 @@ export const ON_CALL_MISTAKES: readonly OnCallMistake[] = [
     routes: `{ receiver: chat, matchers: [team="db"] }, ${routeCritical('db')}`,
     labels: { severity: 'critical', team: 'db' },
     summary:
-      'Firing since 12:00, but not routed to db: the earlier route to chat matches {team="db"} and lacks continue: true; no one is paged, because the receiver chat has no escalation policy, unlike db.',
+      'Firing since 12:00, but not routed to db: the earlier route to chat matches {team="db"} and lacks continue: true. No one is paged, because the receiver chat has no escalation policy, unlike db.',
   },
   {
     what: 'a new rule lacks the label that the paging route needs',
@@ -140,7 +138,7 @@ export const ON_CALL_MISTAKES: readonly OnCallMistake[] = [
     routes: routeCritical('db'),
     labels: {},
     summary:
-      'Firing since 12:00, but routed only to chat: the alert has no label severity (routes need severity="critical"); it goes to chat, where no one is paged.',
+      'Firing since 12:00, but routed only to chat: the alert has no label severity (routes need severity="critical").',
   },
   {
     what: 'the on-call file has no escalation policy',
@@ -150,38 +148,34 @@ export const ON_CALL_MISTAKES: readonly OnCallMistake[] = [
   {
     what: 'an override starts later than intended',
     before: [addsOverride({ from: '2026-01-05T21:00:00Z', until: '8h' })],
-    summary:
-      'Firing since 12:00, and alice was paged by webhook at 12:00:30 (on call in schedule db until the override for dave starts at 21:00).',
+    summary: 'Firing since 12:00, and alice was paged, because the override for dave starts at 21:00.',
   },
   {
     what: "a person's contact method is wrong",
     schedules: schedule('{ people: [erin] }'),
     after: [passes('2m')],
-    summary:
-      'Firing since 12:00, but not delivered to erin by webhook: connection refused; carol was paged by webhook at 12:01:30.',
+    summary: 'Firing since 12:00, but not delivered to erin by webhook: connection refused.',
   },
   {
     what: 'a new rotation is added below the old one',
     schedules: schedule(`${ALICE}, { people: [bob], start: 2026-01-01 }`),
     summary:
-      'Firing since 12:00, but bob is not on call in schedule db, because the first rotation that applies wins, and an older one is listed first; alice was paged by webhook at 12:00:30 (on call in schedule db).',
+      'Firing since 12:00, but bob is not on call in schedule db, because the first rotation that applies wins, and an older one is listed first.',
   },
   {
     what: 'the step still names a person after a schedule was added',
     policies: policy('{ notify: [person: bob] }'),
-    summary:
-      'Firing since 12:00, but no step of the escalation policy db uses the schedule db; bob was paged by webhook at 12:00:30.',
+    summary: 'Firing since 12:00, but no step of the escalation policy db uses the schedule db.',
   },
   {
     what: 'the second step has hours instead of minutes',
     policies: policy('{ notify: [schedule: db] }, { after: 10h, notify: [person: carol] }'),
-    summary:
-      'Firing since 12:00, and alice was paged by webhook at 12:00:30 (on call in schedule db); the next step is carol at 22:00:30.',
+    summary: 'Firing since 12:00, and alice was paged; the next step is carol at 22:00:30.',
   },
   {
     what: 'the first step has only a chat',
     policies: policy('{ notify: [receiver: chat] }, { after: 15m, notify: [schedule: db] }'),
-    summary: 'Firing since 12:00, and chat was notified by webhook at 12:00:30; the next step is alice at 12:15:30.',
+    summary: 'Firing since 12:00, and chat was notified; the next step is alice at 12:15:30.',
   },
   {
     what: 'the only person is unreachable',
@@ -189,7 +183,7 @@ export const ON_CALL_MISTAKES: readonly OnCallMistake[] = [
     policies: policy('{ notify: [schedule: db] }'),
     after: [passes('3m')],
     summary:
-      'Firing since 12:00, but not delivered to erin by webhook: connection refused; no one in the escalation policy is reachable; db was notified by webhook at 12:01:30.',
+      'Firing since 12:00, but not delivered to erin by webhook: connection refused. No one in the escalation policy is reachable.',
   },
 ];
 
@@ -198,25 +192,24 @@ export const ORDINARY: readonly OnCallMistake[] = [
   {
     what: 'during group_wait',
     after: [passes('10s')],
-    summary: 'Firing since 12:00, and alice (on call in schedule db) will be paged at 12:00:30.',
+    summary: 'Firing since 12:00, and alice will be paged at 12:00:30.',
   },
   {
     what: 'after the second step',
     after: [passes('11m')],
-    summary:
-      'Firing since 12:00, and alice was paged by webhook at 12:00:30 (on call in schedule db), and carol by webhook at 12:10:30.',
+    summary: 'Firing since 12:00, and alice and carol were paged.',
   },
   {
     what: 'just after a handoff',
     schedules: 'db: { location: Europe/Berlin, rotations: [{ people: [alice, bob], start: 2025-12-29 09:00 }] }',
-    summary:
-      'Firing since 12:00, and bob was paged by webhook at 12:00:30 (on call in schedule db since 08:00, with handoffs in Europe/Berlin).',
+    summary: 'Firing since 12:00, and bob was paged at 12:00:30.',
+    note: 'bob is on call in schedule db since 08:00, with handoffs in Europe/Berlin.',
   },
   {
     what: 'an alert that joined the group after the page',
     before: [fires({ ...LABELS, instance: 'db2' }), passes('5m')],
     after: [passes('10s')],
-    summary: 'Firing since 12:05, and alice (on call in schedule db) will be paged next.',
+    summary: 'Firing since 12:05, and alice will be paged next.',
   },
   {
     what: 'an acknowledgement with a timeout',
@@ -226,8 +219,8 @@ export const ORDINARY: readonly OnCallMistake[] = [
   {
     what: 'a reassignment',
     after: [passes('2m'), reassignsToDave, passes('1m')],
-    summary:
-      'Firing since 12:00, and alice was paged by webhook at 12:00:30 (on call in schedule db), and dave by webhook at 12:02 (reassigned by alice).',
+    summary: 'Firing since 12:00, and alice and dave were paged.',
+    note: 'alice reassigned it to dave.',
   },
   {
     what: 'a warning that goes to a chat',
@@ -245,20 +238,20 @@ export const ORDINARY: readonly OnCallMistake[] = [
   {
     what: 'a new rotation above the old one',
     schedules: schedule(`{ people: [bob], start: 2026-01-01 }, ${ALICE}`),
-    summary: 'Firing since 12:00, and bob was paged by webhook at 12:00:30 (on call in schedule db).',
+    summary: 'Firing since 12:00, and bob was paged at 12:00:30.',
   },
   {
     what: 'two schedules of one step that take turns',
     schedules: `${schedule('{ people: [alice], active_time_intervals: [workdays] }')}, off: { rotations: [{ people: [bob], active_time_intervals: [weekend] }] }`,
     policies: policy('{ notify: [schedule: db, schedule: off] }'),
-    summary:
-      'Firing since 12:00, and alice was paged by webhook at 12:00:30 (on call in schedule db since 00:00, with handoffs in UTC).',
+    summary: 'Firing since 12:00, and alice was paged at 12:00:30.',
+    note: 'alice is on call in schedule db since 00:00, with handoffs in UTC.',
   },
   {
     what: 'a step with more people than the sentence names',
     policies: policy('{ notify: [person: bob, person: carol, person: dave, schedule: db] }'),
     after: [passes('10s')],
-    summary: 'Firing since 12:00, and bob and carol and dave and 1 more will be paged at 12:00:30.',
+    summary: 'Firing since 12:00, and bob, carol, dave, and 1 more will be paged at 12:00:30.',
   },
   {
     what: 'a critical alert that goes to PagerDuty',

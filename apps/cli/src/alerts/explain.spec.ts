@@ -148,7 +148,7 @@ describe('tocsin explain', () => {
   beforeEach(() => void vi.stubEnv('TZ', 'Europe/Berlin'));
   afterEach(() => void vi.unstubAllEnvs());
 
-  it("prints only the answer, in the user's time zone", async () => {
+  it("prints the answer in the user's time zone, even if the timeline is unavailable", async () => {
     expect((await explain(view)).split('\n')).toEqual([...ANSWER, '']);
   });
 
@@ -181,6 +181,11 @@ describe('tocsin explain', () => {
       '  pager by webhook 2: failed at 11:00: first notification (timeout)',
       '',
     ]);
+  });
+
+  it('moves a long list of labels from the first line to the last', async () => {
+    const text = await explain({ ...view, labels: { alertname: 'a', b: '1', c: '2', d: '3' } }, 'c=2');
+    expect(text).toMatch(/^a\{c="2"\}: Firing.*\nLabels: \{alertname="a", b="1", c="2", d="3"\}\n$/s);
   });
 
   it('describes a group that does not exist', async () => {

@@ -1,7 +1,8 @@
 import type * as api from '@tocsin/api/explanation';
-import { describeIntegration } from '@tocsin/api/timeline';
+import { describeIntegration, toIntegrationName } from '@tocsin/api/timeline';
 import { formatCount } from '@tocsin/common/format-count';
 import { hasEntries } from '@tocsin/common/records';
+import { joinNonEmpty } from '@tocsin/common/text';
 import { quote } from '@tocsin/go/text/quote';
 import { type Labels, formatLabelSet, pickLabels } from '@tocsin/labels/label-set';
 import { callNotifier } from '../client/call-api';
@@ -10,19 +11,30 @@ import type { RunCommand } from '../command-line/command';
 import { formatEventTime, formatLocalTime } from '../command-line/local-time';
 import { formatOutput, stripControlCharacters, toLines } from '../command-line/text-output';
 import { readTimeParameter } from '../command-line/time-flags';
+import { fetchStory } from './alert-story';
+
+/** With more labels than this, the first line has only those that the user typed, so that the cause is easy to find. */
+const MAX_LEADING_LABELS = 3;
 
 /** Runs `tocsin explain`. Text output shows times in the user's time zone; JSON output is the raw API response. */
 export const explain: RunCommand = async (flags, args, console) => {
   const at = readTimeParameter(flags, 'at', { ms: Date.now(), side: 'before' });
+  const typed = parseLabelArguments(args);
   const explanation = await callNotifier<api.Explanation>(flags, {
     method: 'POST',
     path: '/api/tocsin/v1/explain',
-    body: { labels: parseLabelArguments(args), at },
+    body: { labels: typed, at },
   });
-  const formatAnswer = flags.isOn('verbose') ? formatVerboseExplanation : formatExplanation;
-  const format = explanation.matching.length === 0 ? formatAnswer : matchingText;
-  // Join each sentence's parts before `stripControlCharacters` runs, because it could trim the spaces between them.
-  console.out(formatOutput(flags, explanation, () => format(stripControlCharacters(localizeSentences(explanation)))));
+  const story = flags.text('output') === 'json' ? '' : await fetchStory(flags, explanation);
+  const toText = (): string => {
+    // Join each sentence's parts before `stripControlCharacters` runs, because it could trim the spaces between them.
+    const printable = stripControlCharacters(localizeSentences(explanation));
+    if (printable.matching.length > 0) return matchingText(printable);
+    if (flags.isOn('verbose')) return `${formatExplanation(printable, typed, story)}\n${formatDetails(printable)}`;
+    const hasCurrentStory = story !== '' && at === undefined;
+    return formatExplanation(hasCurrentStory ? omitRoutinePages(printable) : printable, typed, story);
+  };
+  console.out(formatOutput(flags, explanation, toText));
   return 0;
 };
 
@@ -59,10 +71,26 @@ function localizeSentences(explanation: api.Explanation): api.Explanation {
   return { ...explanation, summary: localize(summary), notes: notes.map(localize), answers: answers.map(localize) };
 }
 
-/** Returns the summary, one line for each integration, and what else nearly applied. */
-function formatExplanation({ labels, summary, answers, notes }: api.Explanation): string {
-  const first = `${describeAlert(labels)}: ${statementText(summary)}`;
-  return toLines([first, ...answers.map(describeDelivery), ...notes.map(statementText)]);
+/** Leaves out the answers about people whose pages go as planned, because the story already tells of them. */
+function omitRoutinePages(explanation: api.Explanation): api.Explanation {
+  const isRoutine = ({ group, integration, state, errors }: api.IntegrationSummary): boolean => {
+    if (integration === null || errors !== undefined) return false;
+    const { pages = [] } = explanation.groups.find(({ id }) => id === group) ?? {};
+    const own = pages.filter(({ name }) => name === toIntegrationName(integration).receiver);
+    if (state === 'scheduled') return own.some((page) => page.state === 'next');
+    return state === 'notified' && own.length > 0;
+  };
+  return { ...explanation, answers: explanation.answers.filter((answer) => !isRoutine(answer)) };
+}
+
+/** Returns the cause, the story, one line for each integration, and what else nearly applied. */
+function formatExplanation({ labels, summary, answers, notes }: api.Explanation, typed: Labels, story: string): string {
+  const hasManyLabels = Object.keys(labels).length > MAX_LEADING_LABELS;
+  const leading = hasManyLabels ? pickLabels(labels, ['alertname', ...Object.keys(typed)]) : labels;
+  const cause = `${describeAlert(leading)}: ${statementText(summary)}\n`;
+  const details = [...answers.map(describeDelivery), ...notes.map(statementText)];
+  if (hasManyLabels) details.push(`Labels: ${formatLabelSet(labels)}`);
+  return joinNonEmpty([cause, story, toLines(details)], story === '' ? '' : '\n');
 }
 
 /** Returns the alert's name followed by its other labels, such as `DiskFull{instance="db1"}`. */
@@ -77,7 +105,7 @@ function describeDelivery(answer: api.IntegrationSummary): string {
   return `${recipient}: ${statementText(answer)}`;
 }
 
-function formatVerboseExplanation(explanation: api.Explanation): string {
+function formatDetails(explanation: api.Explanation): string {
   const formatTime = createTimeFormatter(explanation);
   const lines = [
     `As of ${formatEventTime(explanation.at)}, fingerprint ${explanation.fingerprint}`,
@@ -87,7 +115,7 @@ function formatVerboseExplanation(explanation: api.Explanation): string {
     ...suppressionLines(explanation, formatTime),
     ...explanation.groups.flatMap((group) => ['', ...groupLines(group, formatTime)]),
   ];
-  return `${formatExplanation(explanation)}\n${lines.join('\n')}\n`;
+  return toLines(lines);
 }
 
 function statementText({ sentence, errors = [] }: api.ExplanationSentence): string {

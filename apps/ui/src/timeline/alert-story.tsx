@@ -1,3 +1,4 @@
+import { backdateStart, foldPages, type Story, type StoryEntry, type StoryKind, tellStory } from '@tocsin/api/story';
 import { formatCount } from '@tocsin/common/format-count';
 import { Fragment, type ReactNode, useState } from 'react';
 import { useSettings } from '../browser/local-storage.client';
@@ -11,7 +12,6 @@ import { formatDay } from '../time/days';
 import { formatClockTime, formatShortDuration, formatUtcTime, toIsoTime } from '../time/format-time';
 import { useNow } from '../time/times';
 import classes from './alert-story.module.css';
-import { foldPages, type Story, type StoryEntry, type StoryKind, tellStory } from './story';
 import { Timeline } from './timeline';
 import { useStoryEvents } from './use-timeline';
 
@@ -47,10 +47,7 @@ export default function AlertStory({ fingerprint, startsAtMs, upcoming, hasFigur
   const count = page.events.length;
   if (count === 0) return <p className="dimmed">No events</p>;
   const story = tellStory(page.events, (ms) => formatClockTime(ms, ms, zone));
-  // The event has the time when the alert arrived, which may be later than the "Firing since" above the timeline.
-  const past = story.entries.map((entry) =>
-    entry.kind === 'firing' ? { ...entry, atMs: Math.min(entry.atMs, startsAtMs ?? Infinity) } : entry,
-  );
+  const past = backdateStart(story.entries, startsAtMs ?? Infinity);
   const allEvents = page.next === null ? `All ${formatCount(count, 'event')}` : 'All events';
   const isPartial = page.next !== null && !story.hasStart;
   return (

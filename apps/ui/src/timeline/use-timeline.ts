@@ -1,3 +1,4 @@
+import { MAX_STORY_EVENTS } from '@tocsin/api/story';
 import { type InfiniteData, infiniteQueryOptions, useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import type { TimelinePage } from '@tocsin/api/timeline';
 import type { TextMap } from '@tocsin/go/maps';
@@ -11,9 +12,6 @@ export type TimelineQuery = TextMap;
 export function useTimeline(query: TimelineQuery, limit = 25) {
   return useInfiniteQuery({ ...timelineOptions(query, limit), refetchInterval: 5_000 });
 }
-
-/** Enough events for a night of repeated pages. Older ones are in the list of all events. */
-const MAX_STORY_EVENTS = 500;
 
 /** Polls the events from which the story of an alert is told. */
 export function useStoryEvents(fingerprint: string) {

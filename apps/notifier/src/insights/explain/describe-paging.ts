@@ -1,5 +1,6 @@
 import { toIntegrationName } from '@tocsin/api/timeline';
 import { unique } from '@tocsin/common/collections';
+import { ascending } from '@tocsin/common/order';
 import { labelValue } from '@tocsin/labels/label-set';
 import { isUrgentSeverity } from '@tocsin/labels/severity';
 import { listSchedules } from '../../on-call/escalations/escalation-text';
@@ -7,7 +8,7 @@ import { findPersonOnCall } from '../../on-call/schedules/schedule';
 import { describeSuppressions } from './alert-sentences';
 import { describeShift } from './describe-shift';
 import type { Explanation } from './explanation';
-import { formatSetting, joinSentences, type Sentence, sentence } from './sentence';
+import { formatSetting, type Sentence, sentence } from './sentence';
 import type { GroupTrace } from './trace-group';
 import type { DeliveredPage, PagingTrace } from './trace-paging';
 
@@ -17,9 +18,11 @@ export interface PagingSummary {
   readonly clause: Sentence;
   /** Whether someone should probably be paged, but isn't. */
   readonly isProblem: boolean;
+  /** Full sentences with what would crowd the clause, such as the shifts of the people who are paged. */
+  readonly notes?: readonly Sentence[];
 }
 
-/** The maximum number of pages, groups, or policies that the clause names. */
+/** The maximum number of people, groups, or policies that a summary names. */
 const MAX_NAMED = 3;
 
 const UNREACHABLE = 'no one in the escalation policy is reachable';
@@ -37,10 +40,15 @@ export function describePaging(explanation: Explanation): PagingSummary | null {
   const unsuppressed = groups.filter((group) => describeSuppressions(explanation, group) === null);
   if (unsuppressed.length === 0) return null;
   if (groups.every(({ effect }) => effect !== 'pages')) return explainMissingPolicy(explanation);
-  const summaries = unsuppressed.flatMap((group) => describeGroup(explanation, group) ?? []).slice(0, MAX_NAMED);
-  if (summaries.length === 0) return null;
-  const clauses = summaries.map(({ clause }) => clause);
-  return { clause: joinSentences(clauses, '; '), isProblem: summaries.every(({ isProblem }) => isProblem) };
+  const summaries = unsuppressed.flatMap((trace) => {
+    const summary = describeGroup(explanation, trace);
+    return summary === null ? [] : { ...summary, receiver: trace.group.route.receiver };
+  });
+  // The clause must not say that no one is reachable while another group pages someone.
+  const [first, ...others] = summaries.sort(ascending(({ isProblem }) => isProblem)).slice(0, MAX_NAMED);
+  if (first === undefined) return null;
+  const otherGroups = others.map(({ receiver, clause }) => sentence`For ${receiver}, ${clause}.`);
+  return { ...first, notes: [...otherGroups, ...(first.notes ?? [])] };
 }
 
 /** Says why no escalation policy applies. Returns null if the installation doesn't use on-call. */
@@ -79,7 +87,7 @@ function describeGroup(explanation: Explanation, group: GroupTrace): PagingSumma
   const fine = (clause: Sentence): PagingSummary => ({ clause, isProblem: false });
   if (explanation.earlier !== null) {
     const delivered = listPastDeliveries(explanation, group);
-    return delivered.length === 0 ? null : fine(describeDelivered(explanation, group, paging, delivered, 'notified'));
+    return delivered.length === 0 ? null : describeDelivered(explanation, group, paging, delivered);
   }
   const { acknowledgement, delivered, pending, firstStep } = paging;
   if (acknowledgement !== null) {
@@ -88,13 +96,12 @@ function describeGroup(explanation: Explanation, group: GroupTrace): PagingSumma
     return fine(sentence`${by} acknowledged it at ${{ atMs }}, so no one is paged until ${until}`);
   }
   if (delivered.length > 0) {
-    const pages = describeDelivered(explanation, group, paging, delivered, 'paged');
-    if (paging.isUnreached) return { clause: sentence`${UNREACHABLE}; ${pages}`, isProblem: true };
-    return fine(sentence`${pages}${describeNextStep(explanation, paging)}${describeReminder(group, paging)}`);
+    if (paging.isUnreached) return { clause: [UNREACHABLE], isProblem: true };
+    return describeDelivered(explanation, group, paging, delivered);
   }
   if (pending.length > 0) return fine(sentence`the page to ${listNames(pending)} is still being sent`);
   if (firstStep === null || paging.isUnreached) return { clause: [UNREACHABLE], isProblem: true };
-  return fine(describeFirstPage(explanation, group, paging));
+  return describeFirstPage(explanation, group, paging);
 }
 
 /** Lists each person's first notification up to an earlier time, oldest first. It comes from the timeline. */
@@ -102,74 +109,87 @@ function listPastDeliveries({ past }: Explanation, { group }: GroupTrace): Deliv
   const pagesByName = new Map<string, DeliveredPage>();
   for (const { kind, group: groupId, integration, atMs } of past.toReversed()) {
     if (kind !== 'delivered' || groupId !== group.id || integration === undefined) continue;
-    const { receiver: name, name: contact } = toIntegrationName(integration);
-    if (name !== group.route.receiver && !pagesByName.has(name))
-      pagesByName.set(name, { name, atMs, contacts: [contact] });
+    const { receiver: name } = toIntegrationName(integration);
+    if (name !== group.route.receiver && !pagesByName.has(name)) pagesByName.set(name, { name, atMs });
   }
   return [...pagesByName.values()];
 }
 
-/** Returns, for example, `alice was paged by ntfy at 12:00:30 (on call in schedule db), and bob by email at 12:10:30`. */
+/** Says who was paged, with at most one cause of a surprise. The timeline tells how and when each was paged. */
 function describeDelivered(
   explanation: Explanation,
   group: GroupTrace,
   paging: PagingTrace,
   delivered: readonly DeliveredPage[],
-  verb: 'paged' | 'notified',
-): Sentence {
-  const was = isShadow(group) ? 'would have been' : 'was';
-  const named = delivered.slice(0, MAX_NAMED);
-  const verbs = named.map(({ name }) => (isPerson(explanation, name) ? verb : 'notified'));
-  const pages = named.map(({ name, atMs, contacts }, index) => {
-    const how = `${verbs[index] === verbs[index - 1] ? '' : ` ${was} ${verbs[index]}`} by ${contacts.join(' and ')}`;
-    return sentence`${name}${how} at ${{ atMs }}${describeDuty(explanation, paging, name)}`;
-  });
-  return joinNamed(pages, delivered.length, ', and ');
+): PagingSummary {
+  const isPast = explanation.earlier !== null;
+  const people = delivered.filter(({ name }) => isPerson(explanation, name));
+  const pages = people.length > 0 ? people : delivered;
+  const names = pages.map(({ name }) => name);
+  const only = pages.length === 1 ? pages[0] : undefined;
+  const was = only ? 'was' : 'were';
+  const verb = people.length > 0 && !isPast ? 'paged' : 'notified';
+  const paged = `${listNames(names)} ${isShadow(group) ? 'would have been' : was} ${verb}`;
+  const { cause, notes } = describeDuties(explanation, paging, names);
+  const wait = isPast ? null : (describeReminder(group, paging) ?? describeNextStep(explanation, paging));
+  const time = only ? sentence` at ${{ atMs: only.atMs }}` : [];
+  return { clause: sentence`${paged}${cause ?? wait ?? time}`, isProblem: false, notes };
 }
 
-/** Says whom the next step pages, but only if no person has been paged yet, or if the wait is long. */
-function describeNextStep(explanation: Explanation, { delivered, nextStep }: PagingTrace): Sentence {
-  if (nextStep === null || nextStep.names.length === 0) return [];
+/** Says whom the next step pages. Null if a person has been paged and the wait is short. */
+function describeNextStep(explanation: Explanation, { delivered, nextStep }: PagingTrace): Sentence | null {
+  if (nextStep === null || nextStep.names.length === 0) return null;
   const { names, atMs } = nextStep;
   const isSoon = delivered.some((page) => isPerson(explanation, page.name) && atMs - page.atMs < LONG_WAIT_MS);
-  return isSoon ? [] : sentence`; the next step is ${listNames(names)} at ${{ atMs }}`;
+  return isSoon ? null : sentence`; the next step is ${listNames(names)} at ${{ atMs }}`;
 }
 
-function describeReminder({ group }: GroupTrace, { reminderMs, isOverdue }: PagingTrace): Sentence {
-  if (reminderMs === null || !isOverdue) return [];
+function describeReminder({ group }: GroupTrace, { reminderMs, isOverdue }: PagingTrace): Sentence | null {
+  if (reminderMs === null || !isOverdue) return null;
   const setting = formatSetting('repeat_interval', group.route.repeatIntervalMs);
-  return sentence`; the escalation policy has no more steps, so the next page is at ${{ atMs: reminderMs }} (${setting})`;
+  return sentence`; with no more steps, the next page is at ${{ atMs: reminderMs }} (${setting})`;
 }
 
 /** Says who will be paged for an alert that no one has been paged for. */
-function describeFirstPage(explanation: Explanation, group: GroupTrace, paging: PagingTrace): Sentence {
+function describeFirstPage(explanation: Explanation, group: GroupTrace, paging: PagingTrace): PagingSummary {
   const { policy, firstStep, firstStepMs, reassignment } = paging;
   const names = reassignment === null ? (firstStep?.names ?? []) : [reassignment.to];
-  const people = names.slice(0, MAX_NAMED).map((name) => sentence`${name}${describeDuty(explanation, paging, name)}`);
   const verb = names.some((name) => isPerson(explanation, name)) ? 'paged' : 'notified';
-  const paged = sentence`${joinNamed(people, names.length)} ${isShadow(group) ? 'would' : 'will'} be ${verb}`;
-  if (firstStepMs === null || reassignment !== null) return sentence`${paged} next`;
+  const paged = `${listNames(names)} ${isShadow(group) ? 'would' : 'will'} be ${verb}`;
+  const { cause = [], notes } = describeDuties(explanation, paging, names);
+  if (firstStepMs === null || reassignment !== null) {
+    return { clause: sentence`${paged} next${cause}`, isProblem: false, notes };
+  }
   const afterMs = policy.steps[0]?.afterMs ?? 0;
-  const why = afterMs === 0 ? '' : `, because the first step waits (${formatSetting('after', afterMs)})`;
-  return sentence`${paged} at ${{ atMs: firstStepMs }}${why}`;
+  const why = afterMs === 0 ? cause : `, because the first step waits (${formatSetting('after', afterMs)})`;
+  return { clause: sentence`${paged} at ${{ atMs: firstStepMs }}${why}`, isProblem: false, notes };
 }
 
-/** Returns why a person is paged, in parentheses after a space. Empty if a step names the person directly. */
-function describeDuty({ onCall, nowMs }: Explanation, { policy, reassignment }: PagingTrace, name: string): Sentence {
-  if (reassignment?.to === name) return [` (reassigned by ${reassignment.by})`];
-  const schedule = [...listSchedules([policy])].find((one) => findPersonOnCall(one, nowMs) === name);
-  return schedule === undefined ? [] : sentence` (${describeShift(schedule, onCall.liveOverrides ?? [], nowMs)})`;
+/**
+ * Returns a note about why each person is paged, unless a step names them directly. If there is only one person, `cause`
+ * is that of their shift.
+ */
+function describeDuties(
+  { onCall, nowMs, earlier }: Explanation,
+  { policy, reassignment }: PagingTrace,
+  names: readonly string[],
+): { cause: Sentence | undefined; notes: Sentence[] } {
+  const duties = names.slice(0, MAX_NAMED).flatMap((name): { note: Sentence; cause?: Sentence | undefined }[] => {
+    if (reassignment?.to === name) return [{ note: [`${reassignment.by} reassigned it to ${name}.`] }];
+    const schedule = [...listSchedules([policy])].find((one) => findPersonOnCall(one, nowMs) === name);
+    if (schedule === undefined) return [];
+    const { period, cause } = describeShift(schedule, onCall.liveOverrides ?? [], nowMs);
+    return [
+      { note: sentence`${name} ${earlier ? 'was' : 'is'} on call in schedule ${schedule.name}${period}.`, cause },
+    ];
+  });
+  return { cause: names.length === 1 ? duties[0]?.cause : undefined, notes: duties.map(({ note }) => note) };
 }
 
-/** Returns, for example, `alice and bob and carol and 2 more`. */
-function listNames(names: readonly string[]): Sentence {
-  const named = names.slice(0, MAX_NAMED).map((name) => [name]);
-  return joinNamed(named, names.length);
-}
-
-/** Joins the first items of a list of `count` items, and says how many were left out. */
-function joinNamed(named: readonly Sentence[], count: number, separator = ' and '): Sentence {
-  return joinSentences(count > named.length ? [...named, [`${count - named.length} more`]] : named, separator);
+/** Returns, for example, `alice, bob, carol, and 2 more`. */
+function listNames(names: readonly string[]): string {
+  const more = names.length > MAX_NAMED ? [`${names.length - MAX_NAMED} more`] : [];
+  return new Intl.ListFormat('en').format([...names.slice(0, MAX_NAMED), ...more]);
 }
 
 /** Returns false for a receiver of `alertmanager.yml`, which may be a chat that wakes no one. */

@@ -67,7 +67,9 @@ function limitMatching(matching: Explanation['matching']): Explanation['matching
 
 function explanationJson(explanation: Explanation): api.Explanation {
   const { nowMs, fingerprint, labels, alert, isFiring, ended, inhibition } = explanation;
-  const deliveries = listDeliveries(explanation);
+  // If several alerts match, the groups are those of an imaginary alert with only the requested labels.
+  const isAmbiguous = explanation.matching.length > 1;
+  const deliveries = isAmbiguous ? [] : listDeliveries(explanation);
   const { lead, notes } = summarize(explanation, deliveries);
   return {
     at: formatRfc3339Millis(nowMs),
@@ -90,7 +92,7 @@ function explanationJson(explanation: Explanation): api.Explanation {
     route: explanation.route,
     inhibitedBy: inhibition,
     silencedBy: explanation.silences.map(silenceJson),
-    groups: explanation.groups.map(groupJson),
+    groups: isAmbiguous ? [] : explanation.groups.map(groupJson),
   };
 }
 
@@ -149,6 +151,7 @@ function groupJson(trace: GroupTrace): api.ExplainedGroup {
       until: timeMute.endMs === null ? null : formatRfc3339Millis(timeMute.endMs),
     },
     integrations: integrations.map(integrationJson),
+    ...((trace.paging?.acknowledgement ?? trace.acknowledgement) && { isAcknowledged: true }),
     ...(pages.length > 0 && { pages }),
     ...(reminderMs !== null && { nextReminder: formatRfc3339Millis(reminderMs) }),
   };

@@ -1,10 +1,12 @@
 import type { Explanation } from '@tocsin/api/explanation';
 import { countIf } from '@tocsin/common/collections';
+import { ascending } from '@tocsin/common/order';
 import { filterEntries } from '@tocsin/common/records';
 import { quote } from '@tocsin/go/text/quote';
 import { isResolved } from '@tocsin/labels/alert';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
+import { getSeverityRank } from '@tocsin/labels/severity';
 import { type EvaluatedRule, hasLabels, type RuleLookup } from '../../ingest/evaluator-client/rule-lookup';
 import type { AlertView, StoredAlert } from '../../storage/alerts/alert-store';
 
@@ -65,7 +67,7 @@ function findMatching(
     else current.push({ labels: alert.labels, state: 'firing' });
   }
   for (const labels of pending) if (hasLabels(labels, typed)) current.push({ labels, state: 'pending' });
-  return current.length > 0 ? current : resolved;
+  return (current.length > 0 ? current : resolved).sort(ascending(getSeverityRank));
 }
 
 /**

@@ -40,19 +40,26 @@ export function summarize(explanation: Explanation, deliveries: readonly Deliver
     const notes = problem === null ? stale : [...stale, sentence`Not firing, but ${problem}.`];
     return { lead: describeFiringState(explanation), notes: [...notes, ...warnings] };
   }
-  const hints = [...explanation.hints, ...listDeliveryHints(deliveries)];
+  const hints = [...explanation.hints, ...listDeliveryHints(deliveries)].filter(({ kind }) => kind !== 'default route');
   hints.sort(ascending(({ kind }) => HINT_KINDS.indexOf(kind)));
   const first = chooseLeadingHint(explanation, hints);
   const paging = describePaging(explanation);
   const state = describeState(explanation, first, paging);
   const isPolicyWorking = paging?.isProblem === false && explanation.groups.some(({ effect }) => effect === 'pages');
   const lead = joinSentences(isPolicyWorking ? [state, ...stale] : [...stale, state], ' ');
-  const notes = hints.filter((hint) => hint !== first && !REPEATS.has(hint.kind)).map(toSentence);
+  const notes = hints.filter((hint) => hint !== first && isWorthNoting(hint, explanation)).map(toSentence);
+  notes.push(...(paging?.notes ?? []));
   if (earlier?.reloadedAtMs) {
     const loaded = sentence`The configuration was loaded again at ${{ atMs: earlier.reloadedAtMs }}`;
     notes.push(sentence`${loaded}, so the routes and rules may have been different.`);
   }
   return { lead, notes: [...notes, ...warnings] };
+}
+
+function isWorthNoting({ kind, missingLabels = [] }: Hint, { alert, rules }: Explanation): boolean {
+  // Until a rule fires, a label that seems to be missing may still come from its series.
+  const isGuess = kind === 'no route' && missingLabels.length > 0 && alert === null && rules.kind === 'rules';
+  return !isGuess && !REPEATS.has(kind);
 }
 
 function chooseLeadingHint(explanation: Explanation, hints: readonly Hint[]): Hint | undefined {
@@ -77,13 +84,13 @@ function describeState(explanation: Explanation, hint: Hint | undefined, paging:
   const state = isFiring
     ? sentence`Firing since ${{ atMs: getFiringSinceMs(alert) }}`
     : sentence`Resolved at ${{ atMs: alert.endsAtMs }} (${resolvedText(alert, nowMs) ?? ''})`;
-  if (hint !== undefined) return sentence`${state}, but ${hint.clause}${paging ? sentence`; ${paging.clause}` : ''}.`;
-  if (paging === null) return fullState;
-  // The clause may start with a person's name, which must keep its case.
-  if (hasSurprisingState(explanation)) return sentence`${fullState} Meanwhile, ${paging.clause}.`;
+  // The first sentence has one cause. Only a missing page is important enough for a second sentence.
+  const missingPage = paging?.isProblem ? sentence` ${toSentence(paging)}` : '';
+  if (hint !== undefined) return sentence`${state}, but ${hint.clause}.${missingPage}`;
+  if (paging === null || hasSurprisingState(explanation)) return sentence`${fullState}${missingPage}`;
   return sentence`${state}, ${paging.isProblem ? 'but' : 'and'} ${paging.clause}.`;
 }
 
-function toSentence({ clause }: Hint): Sentence {
+function toSentence({ clause }: Hint | PagingSummary): Sentence {
   return sentence`${capitalize(clause)}.`;
 }

@@ -1,4 +1,3 @@
-import { toIntegrationName } from '@tocsin/api/timeline';
 import type { FlushContext } from '../../dispatch/flush-steps/flush';
 import { filterOpenAlerts } from '../../dispatch/flush-steps/notify-of-changes';
 import { findReassignment, type Reassignment } from '../../on-call/acknowledgements/reassignment';
@@ -40,8 +39,6 @@ export interface PagingTrace {
 export interface DeliveredPage {
   readonly name: string;
   readonly atMs: number;
-  /** The contact methods that accepted it, such as `email`. Never empty. */
-  readonly contacts: readonly string[];
 }
 
 /** Works out who was paged for an alert. Returns null if the group's receiver has no escalation policy. */
@@ -55,7 +52,6 @@ export function tracePaging(
   if (policy === null) return null;
   const steps = listCurrentSteps(context);
   const pages = Object.entries(escalation?.pages ?? {}).sort(([, a], [, b]) => a.atMs - b.atMs);
-  const traced = pages.map(([name, page]) => ({ name, page, contacts: listContacts(name, page, alert, context) }));
   const firstStep = steps.find(({ names }) => names.length > 0) ?? null;
   // If the steps have not started, they do so at the next flush.
   const coming = findNextStep(escalation ?? { startMs: nextFlushMs, step: null }, steps);
@@ -65,8 +61,8 @@ export function tracePaging(
     firstStep,
     firstStepMs: isFirstStepAhead ? Math.max(coming.dueMs, nextFlushMs) : null,
     nextStep: coming && { names: coming.next.names, atMs: Math.max(coming.dueMs, nextFlushMs) },
-    delivered: traced.flatMap(({ name, page, contacts }) =>
-      contacts.length === 0 ? [] : { name, atMs: page.atMs, contacts },
+    delivered: pages.flatMap(([name, page]) =>
+      isDelivered(name, page, alert, context) ? { name, atMs: page.atMs } : [],
     ),
     pending: pages.flatMap(([name, { atMs, outcome }]) =>
       (outcome ?? getPageOutcome(context, name, atMs)) === null ? name : [],
@@ -79,12 +75,12 @@ export function tracePaging(
   };
 }
 
-/** Lists the contact methods by which a page about the alert was delivered. An update doesn't count. */
-function listContacts(name: string, page: Page, alert: StoredAlert, context: FlushContext): string[] {
-  if (page.unpaged?.includes(alert.fingerprint)) return [];
-  return context.integrations.flatMap(({ key, receiver }) => {
+/** Returns whether a contact method has delivered a page about the alert. An update doesn't count. */
+function isDelivered(name: string, page: Page, alert: StoredAlert, context: FlushContext): boolean {
+  if (page.unpaged?.includes(alert.fingerprint)) return false;
+  return context.integrations.some(({ key, receiver }) => {
     const record = context.records.get(key) ?? NO_RECORD;
-    if (receiver !== name || !hasAccepted(record, page.atMs, context.nowMs)) return [];
-    return filterOpenAlerts(record.lastNotified, [alert]).length > 0 ? toIntegrationName(key).name : [];
+    if (receiver !== name || !hasAccepted(record, page.atMs, context.nowMs)) return false;
+    return filterOpenAlerts(record.lastNotified, [alert]).length > 0;
   });
 }

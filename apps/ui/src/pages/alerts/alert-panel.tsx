@@ -1,6 +1,7 @@
 import { ActionIcon, Button, Menu } from '@mantine/core';
 import type { Alert } from '@tocsin/api/live-events';
 import type { EndedAlert } from '@tocsin/api/timeline';
+import { listUpcoming } from '@tocsin/api/upcoming';
 import { readAlertName } from '@tocsin/labels/label-set';
 import { lazy, type ReactNode, Suspense, useEffect, useEffectEvent, useRef, useState } from 'react';
 import { formatAlertAddress, formatAddress } from '../../browser/address';
@@ -21,7 +22,6 @@ import { LazyConditionGraph } from '../../graph/lazy-condition-graph';
 import { proposeSilenceForAlert, type SilenceProposal } from '../../silencing/silence-proposal';
 import { formatShortDuration } from '../../time/format-time';
 import { ClockTime } from '../../time/times';
-import { listUpcoming } from '../../timeline/upcoming';
 import { useStoryEvents } from '../../timeline/use-timeline';
 import { AlertDetails } from './alert-details';
 import classes from './alert-panel.module.css';

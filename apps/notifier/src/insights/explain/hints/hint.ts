@@ -36,6 +36,9 @@ export const HINT_KINDS = [
   // A time interval may have been expected to mute the alert.
   'time interval',
   'note',
+  // The alert stays at a parent route, and loses nothing by it. This is never shown, but Tocsin checks whether its
+  // missing labels were lost on the way, which makes it a `no route`.
+  'default route',
 ] as const;
 
 /** Something that applied to an alert, or nearly did, and that may be the surprise that a user asks about. */

@@ -139,6 +139,6 @@ export function findLostMatch(
 export function addCause(hint: Hint, lostLabels: readonly LostLabel[]): Hint {
   const lost = lostLabels.find(({ name }) => hint.missingLabels?.includes(name));
   if (lost === undefined) return hint;
-  const kind = hint.kind === 'note' ? 'no route' : hint.kind;
+  const kind = hint.kind === 'note' || hint.kind === 'default route' ? 'no route' : hint.kind;
   return { ...hint, kind, clause: sentence`${hint.clause}; ${lost.cause}` };
 }

@@ -141,7 +141,7 @@ function listSkippedRoutes(
 
 /**
  * Says what the children of a route ask for, if the alert stays at the route because none of them matched. That is what
- * a default receiver is for, so the hint is only a note unless a child `doesMore` for the alert, such as paging someone.
+ * a default receiver is for, so the hint is hidden unless a child `doesMore` for the alert, such as paging someone.
  */
 function explainUnmatchedChildren(
   { route }: RouteTrace,
@@ -176,7 +176,7 @@ function explainUnmatchedChildren(
   });
   const missingLabels = shownNames.filter((name) => labelValue(labels, name) === undefined);
   return {
-    kind: isLoss ? 'no route' : 'note',
+    kind: isLoss ? 'no route' : 'default route',
     clause: [`${start}: the alert has ${reasons.join(' and ')}`],
     missingLabels,
   };

@@ -1,4 +1,4 @@
-import type { IntegrationSummary } from '@tocsin/api/explanation';
+import type { IntegrationSummary } from './explanation';
 import { describe, expect, it } from 'vitest';
 import { listUpcoming, type Outlook } from './upcoming';
 

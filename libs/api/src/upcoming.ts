@@ -1,5 +1,4 @@
-import type { ExplainedGroup, ExplainedIntegration, IntegrationSummary } from '@tocsin/api/explanation';
-import { ascending } from '@tocsin/common/order';
+import type { ExplainedGroup, ExplainedIntegration, IntegrationSummary } from './explanation';
 import type { StoryEntry } from './story';
 
 interface GroupOutlook extends Pick<ExplainedGroup, 'id' | 'receiver' | 'nextFlush' | 'pages' | 'nextReminder'> {
@@ -32,7 +31,7 @@ export function listUpcoming({ groups, answers }: Outlook, acknowledgedGroupIds:
     const plain = open.filter(({ pages }) => pages === undefined);
     entries.push(...plain.flatMap((group) => findNextNotification(group, answers) ?? []));
   }
-  return entries.sort(ascending('atMs'));
+  return entries.sort((a, b) => a.atMs - b.atMs);
 }
 
 /** Returns a group's first notification about the alert, or its next reminder. Null while one is being sent or has failed. */
