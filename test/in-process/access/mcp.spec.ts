@@ -93,9 +93,15 @@ describe('the MCP endpoint', () => {
     expect(most.leftOut).toContain(`alerts after the first ${most.alerts.length}`);
     expect(await use('list_alerts', { filter: ['alertname="Flood"', 'n="7"'] })).toMatchObject({
       total: 1,
-      alerts: [{ labels: { n: '7' }, state: 'suppressed' }],
+      alerts: [{ labels: { n: '7' }, state: 'silenced' }],
     });
-    expect(await use('list_alerts', { filter: ['n="none"'] })).toEqual({ total: 0, byName: {}, alerts: [] });
+    expect(await use('list_alerts', { filter: ['n="none"'] })).toEqual({
+      total: 0,
+      bySeverity: {},
+      byState: {},
+      byName: {},
+      alerts: [],
+    });
   });
 
   it('explains why no one was notified, without secrets', async () => {
@@ -105,6 +111,16 @@ describe('the MCP endpoint', () => {
       return text.includes('connection refused') ? text : null;
     });
     expect(failed).not.toContain('secret-path');
+  });
+
+  it('explains only real alerts if several have the name', async () => {
+    const result = await use('explain_alert', { labels: { alertname: 'Flood' } });
+    expect(result.summary).toContain('2000 alerts');
+    expect(result.matching[0]).toMatchObject({
+      summary: expect.stringContaining('Firing since'),
+      receivers: ['nobody'],
+    });
+    expect(JSON.stringify(result)).not.toMatch(/not firing|if it fired/i);
   });
 
   it('lists silences, who is on call, and the health checks', async () => {
@@ -125,10 +141,10 @@ describe('the MCP endpoint', () => {
   it('pages through the timeline', async () => {
     const filter = ['alertname="DiskFull"', 'team="db"'];
     const { events } = await waitFor('two events', async () => {
-      const page = await use('get_timeline', { filter, limit: 2 });
+      const page = await use('get_timeline', { filter, limit: 2, includeRoutine: true });
       return page.events.length === 2 ? page : null;
     });
-    const older = await use('get_timeline', { filter, limit: 1, before: events[0].id });
+    const older = await use('get_timeline', { filter, limit: 1, includeRoutine: true, before: events[0].id });
     expect(older).toEqual({ leftOut: [expect.stringContaining('older events')], events: [events[1]] });
   });
 
@@ -161,7 +177,7 @@ describe('the MCP endpoint', () => {
       const input = inputSchema.parse(name === 'explain_alert' ? { labels: { a: 'b' } } : {});
       await run({ read, readList: (path) => read(path) }, input);
     }
-    expect(statuses).toEqual(TOOLS.map(() => 200));
+    expect(new Set(statuses)).toEqual(new Set([200]));
   });
 
   it.each<[string, Headers, number]>([

@@ -52,3 +52,8 @@ function shorten(value: unknown, name: string, limits: Limits, notes: Set<string
   ];
   return Object.fromEntries(entries.slice(0, fields).map(shortenEntry));
 }
+
+/** Returns the entry of `leftOut` for a list that was cut, or no entry if the list is complete. */
+export function describeRest(name: string, listed: number, total: number): string[] {
+  return listed === total ? [] : [`${name} after the first ${listed} of ${total}; use a filter to see others`];
+}
