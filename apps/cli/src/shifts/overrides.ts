@@ -37,7 +37,7 @@ export const addOverride: RunCommand = async (flags, [schedule], console) => {
   return 0;
 };
 
-/** Runs `tocsin override query`. */
+/** Runs `tocsin override list`. */
 export const queryOverrides: RunCommand = async (flags, _, console) => {
   const { overrides } = await callNotifier<Overrides>(flags, { path: PATH });
   const findZone = await fetchZones(flags);

@@ -70,7 +70,7 @@ describe('tocsin silence import', () => {
     expect(await notifier.tocsin('silence', 'import', file)).toEqual({
       code: 1,
       out: '',
-      err: `tocsin: error: ${file}: expected the output of 'tocsin silence query --output=json'\n`,
+      err: `tocsin: error: ${file}: expected the output of 'tocsin silence list --output=json'\n`,
     });
     expect(notifier.requests).toEqual([]);
   });

@@ -130,7 +130,7 @@ describe('tocsin silence add', () => {
   });
 });
 
-describe('tocsin silence query', () => {
+describe('tocsin silence list', () => {
   it('sends matchers as filters and lists the first to expire first', async () => {
     const query = new URLSearchParams([
       ['filter', 'alertname="X"'],

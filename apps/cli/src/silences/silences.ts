@@ -55,7 +55,7 @@ export function parseSilenceContent(flags: FlagValues, args: readonly string[], 
   };
 }
 
-/** Runs `tocsin silence query`, which works like `amtool silence query`. */
+/** Runs `tocsin silence list`, which works like `amtool silence query`. */
 export const querySilences: RunCommand = async (flags, args, console) => {
   const silences = await fetchSilences(flags, args, flags.isOn('expired') ? ['active', 'pending'] : ['expired']);
   const nowMs = Date.now();
@@ -194,7 +194,7 @@ async function readSilences(file: string): Promise<readonly Silence[]> {
   const text = await readInput(file).catch(failToRead(file));
   const silences = parseJson(text);
   if (Array.isArray(silences) && silences.every(hasId)) return silences;
-  throw new UsageError(`${describeInput(file)}: expected the output of 'tocsin silence query --output=json'`);
+  throw new UsageError(`${describeInput(file)}: expected the output of 'tocsin silence list --output=json'`);
 }
 
 /** Checks only that a value has an `id`, because the server validates a silence's other fields. */
