@@ -41,6 +41,9 @@ const RUNTIME_PACKAGES = [
 /** Files of packages that are never loaded: types, source maps, and native code for musl. */
 const NOT_NEEDED = /\.d\.[cm]?ts$|\.map$|\.musl\.node$/;
 
+/** Source files that start with a license, by the path of a package that has no license file. */
+const LICENSE_HEADERS = { 'node_modules/@bufbuild/protobuf': ['dist/esm/index.js', 'dist/esm/wire/varint.js'] };
+
 const START_LIMIT_MS = 120_000;
 
 /** Returns the `dependencies` for a package.json that lists only the runtime packages. */
@@ -158,7 +161,8 @@ function collectLicenses() {
   for (const [path, { version, license, dev, optional, link }] of Object.entries(lock.packages)) {
     const isBundled = !(dev || optional || link) || BUNDLED_DEV_PATHS.includes(path);
     if (!path.startsWith('node_modules/') || !isBundled) continue;
-    const text = licenseText(`${root}${path}`) ?? `${license} (the package contains no text)`;
+    const text =
+      licenseText(`${root}${path}`) ?? readLicenseHeaders(path) ?? `${license} (the package contains no text)`;
     const name = `${path.replace(/^.*node_modules\//, '')} ${version}`;
     namesByText.set(text, [...(namesByText.get(text) ?? []), name]);
   }
@@ -170,4 +174,14 @@ function collectLicenses() {
 function licenseText(directory) {
   const names = readdirSync(directory).filter((name) => /^(license|licence|copying|notice)/i.test(name));
   return names.length > 0 ? names.map((name) => readFileSync(`${directory}/${name}`, 'utf8')).join('\n') : null;
+}
+
+/** Returns the licenses that `LICENSE_HEADERS` lists for a package, if any. Throws if a file doesn't start with one. */
+function readLicenseHeaders(path) {
+  const headers = LICENSE_HEADERS[path]?.map((file) => {
+    const [header] = /^\/\/ Copyright.*\n(?:\/\/.*\n)*/.exec(readFileSync(`${root}${path}/${file}`, 'utf8')) ?? [];
+    if (header === undefined) throw new Error(`${path}/${file} doesn't start with a license; update LICENSE_HEADERS`);
+    return header.replace(/^\/\/ ?/gm, '');
+  });
+  return headers?.join('\n');
 }
