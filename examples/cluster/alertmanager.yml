@@ -1,5 +1,6 @@
 # Configuration of the notifiers in docker-compose.yml.
 global:
+  template_language: handlebars
   smtp_smarthost: mailpit:1025
   smtp_from: tocsin@example.org
   # Mailpit has no certificate.
@@ -17,5 +18,6 @@ receivers:
     email_configs:
       - to: team@example.org
         send_resolved: true
+        headers: { Subject: '{{message.subject}}' }
     webhook_configs:
       - url: http://webhook:5001/

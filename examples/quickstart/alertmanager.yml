@@ -1,4 +1,8 @@
 # Configuration of the quick start (`tocsin quickstart` or `npm start`): notifications are printed to its console.
+global:
+  # The chats that you add get Tocsin's messages instead of Alertmanager's.
+  template_language: handlebars
+
 route:
   receiver: console
   # Alerts with the same name are grouped into one notification.
@@ -24,6 +28,11 @@ receivers:
     webhook_configs:
       # The quick start prints the webhooks that it receives here.
       - url: http://127.0.0.1:5001/
+    # email_configs:
+    #   - to: you@example.org
+    #     from: tocsin@example.org
+    #     smarthost: smtp.example.org:587
+    #     headers: { Subject: '{{message.subject}}' }
   - name: critical
     webhook_configs:
       - url: http://127.0.0.1:5001/

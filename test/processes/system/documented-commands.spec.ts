@@ -89,8 +89,8 @@ describe('the commands of the documentation', () => {
       surroundings.emails
         .map((email) => /^Subject: (.*(\r\n .*)*)/m.exec(email)?.[1] ?? '')
         .filter((text) => !text.includes('TEST'));
-    await waitFor('the resolved email', () => subjects().some((text) => text.includes('RESOLVED')));
-    expect(subjects()[0]).toContain('FIRING');
+    await waitFor('the resolved email', () => subjects().some((text) => text.includes('[Resolved]')));
+    expect(subjects()[0]).toMatch(/^\[(?:Critical|Warning)\] DiskFull/);
     expect(subjects().filter((text) => !text.includes('DiskFull'))).toEqual([]);
   });
 
