@@ -80,6 +80,7 @@ export const SECTIONS: readonly Section[] = [
       'reference/alertmanager-yml': 'alertmanager.yml',
       'reference/receivers/common': 'Receivers',
       'reference/severity': 'Severity',
+      'reference/messages': "Tocsin's messages",
       'reference/templates': 'Templates',
       'reference/oncall-yml': 'oncall.yml',
       'reference/silences': 'Planned silences',
