@@ -1,9 +1,12 @@
+import { LOCAL, toIanaName } from '@tocsin/go/time/zone';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Started } from '../support/started';
-import { NotifierRun } from './support/notifier-run';
+import { NOON_MS, NotifierRun } from './support/notifier-run';
 
 const MINUTE_MS = 60_000;
-const NOTE = 'Was silenced until 12:02 by test: test';
+// Without a schedule, times are in the server's time zone.
+const ZONE = toIanaName(LOCAL);
+const NOTE = `Was silenced until ${new Date(NOON_MS + 2 * MINUTE_MS).toTimeString().slice(0, 5)} by test: test`;
 
 const started = new Started();
 afterEach(() => started.stopAll());
@@ -27,12 +30,12 @@ async function fireDuringSilence({ notifier, sink }: NotifierRun, names: readonl
 describe('the first notification after a silence', () => {
   it('says who silenced the alert, and the reminder does not', async () => {
     const bodies = await fireDuringSilence(await NotifierRun.start(started, config), ['A']);
-    expect(bodies.map((body) => body.includes(`${NOTE} (time zone: UTC)`))).toEqual([true, false]);
+    expect(bodies.map((body) => body.includes(`${NOTE} (time zone: ${ZONE})`))).toEqual([true, false]);
   });
 
   it('names the alert if others in the group were not silenced', async () => {
     const bodies = await fireDuringSilence(await NotifierRun.start(started, config), ['A', 'B']);
-    expect(bodies.map((body) => body.includes(`${NOTE} (A; time zone: UTC)`))).toEqual([false, true, false]);
+    expect(bodies.map((body) => body.includes(`${NOTE} (A; time zone: ${ZONE})`))).toEqual([false, true, false]);
   });
 
   it('says nothing about an alert that began to fire after the silence', async () => {

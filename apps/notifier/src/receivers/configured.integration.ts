@@ -85,13 +85,17 @@ export function buildIntegration(
 
 /** Returns the template engines of an integration. It loads Handlebars only if Tocsin's own message may be sent. */
 export async function loadEngines(
-  { config }: IntegrationConfig,
+  { kind, config }: IntegrationConfig,
   library: TemplateLibrary,
   isForPerson: boolean,
 ): Promise<Pick<IntegrationContext, 'templates' | 'library'>> {
   const defaults = Object.values(config).filter((value) => value instanceof DefaultText);
+  const isEmptyEmail = kind === 'email' && config.html === '' && config.text === '';
   const isNeeded =
-    isForPerson || config.templateLanguage === 'handlebars' || defaults.some(({ receivers }) => receivers === 'all');
+    isEmptyEmail ||
+    isForPerson ||
+    config.templateLanguage === 'handlebars' ||
+    defaults.some(({ receivers }) => receivers === 'all');
   return { templates: library[config.templateLanguage], library: isNeeded ? await withHandlebars(library) : undefined };
 }
 

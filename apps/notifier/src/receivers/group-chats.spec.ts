@@ -98,7 +98,7 @@ describe('group chats', () => {
       msgtype: 'markdown',
       markdown: {
         title,
-        text: `### 🔴 ${title}\n\n${MARKDOWN.replaceAll('\n', '  \n')}\n\n@13800000000 @ann @all`,
+        text: `### 🔴 ${title}\n\n${MARKDOWN.replaceAll('\n', '  \n')}\n\n@13800000000 @ann @all · Sent by Tocsin`,
       },
       at: { atMobiles: ['13800000000'], atUserIds: ['ann'], isAtAll: true },
     });
@@ -112,14 +112,14 @@ describe('group chats', () => {
       msg_type: 'interactive',
       card: {
         header: { title: { tag: 'plain_text', content: 'DiskFull on a' }, template: 'red' },
-        elements: [{ tag: 'markdown', content: `${MARKDOWN}\n\n<at id=ou_1></at>` }],
+        elements: [{ tag: 'markdown', content: `${MARKDOWN}\n\n<at id=ou_1></at> · Sent by Tocsin` }],
       },
     });
   });
 
   it('sends WeCom Markdown', async () => {
     const { json } = await notify('wecom', { mentions: ['ann'] });
-    const content = `### 🔴 DiskFull on a\n\n${MARKDOWN}\n\n<@ann>`;
+    const content = `### 🔴 DiskFull on a\n\n${MARKDOWN}\n\n<@ann> · Sent by Tocsin`;
     expect(json).toEqual({ msgtype: 'markdown', markdown: { content } });
   });
 
@@ -127,7 +127,7 @@ describe('group chats', () => {
     const { query, json } = await notify('googlechat', { mentions: ['all'] }, { receiverData: { threadKey: 't1' } });
     expect(query).toEqual({ key: 'k', messageReplyOption: 'REPLY_MESSAGE_FALLBACK_TO_NEW_THREAD' });
     const chatLinks = LINKS.map(([label, url]) => `<${url}|${label}>`).join(' · ');
-    const text = `*🔴 DiskFull on a*\n\n*Disk is full*\n${SINCE}\n${chatLinks}\n\n<users/all>`;
+    const text = `*🔴 DiskFull on a*\n\n*Disk is full*\n${SINCE}\n${chatLinks}\n\n<users/all> · Sent by Tocsin`;
     expect(json).toEqual({ text, thread: { threadKey: 't1' } });
   });
 
@@ -201,6 +201,10 @@ describe('group chats', () => {
       const withoutTitle = text.replace(/"title":(?:"[^"]*"|\{[^}]*\})/, '');
       expect(withoutTitle).toContain('users/x');
       expect(withoutTitle).not.toMatch(/<@x|<at id=x|<users\/x|\]\(x\)/);
+    });
+
+    it.each([{}, { message: 'Ours' }])('has the keyword Tocsin, which a bot may require, with %j', async (entry) => {
+      expect((await notify(kind, entry)).text).toContain('Tocsin');
     });
 
     it('keeps the markup of a template, and the links and mentions of a truncated message', async () => {

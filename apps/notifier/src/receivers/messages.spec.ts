@@ -59,6 +59,9 @@ const SITUATIONS = {
     { ...disk, labels: { ...disk.labels, cluster: 'eu1' } },
   ]),
   'one target': about(['a', 'b'].map((queue) => anAlert({ alertname: 'Backlog', instance: 'mq1', queue }))),
+  'no shared place': about(
+    ['a', 'b'].map((host) => anAlert({ alertname: 'Down', host }, { summary: `${host} is down` })),
+  ),
   'only a name': about([anAlert({ alertname: 'BackupFailed' })]),
   'old, with an unknown severity': about([anAlert({ alertname: 'A', severity: 'resolved' }, {}, { startsAtMs: 1e12 })]),
   'after a silence': about([disk], { wasSilenced: 'Was silenced until 03:20 by bob' }),
@@ -181,6 +184,10 @@ describe("Tocsin's message", () => {
     expect(html).toMatch(/display:none[^>]*>Only 4% free.*\/dev\/vda.*dba.*Sent by Tocsin/s);
     const entry = { headers: { Subject: '{{message.subject}}' } };
     expect(email(about([disk]), { entry, language: 'handlebars' }).subject).toBe('[Critical] DiskFull: db1 /var');
+  });
+
+  it('is only text in an email whose html is empty', () => {
+    expect(email(SITUATIONS.page, { entry: { html: '' } })).toEqual({ ...email(SITUATIONS.page), html: '' });
   });
 
   it('keeps the subject of a thread as alerts come and go', () => {

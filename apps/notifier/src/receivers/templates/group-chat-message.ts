@@ -28,6 +28,9 @@ interface GroupChatMessage {
 const MAX_TITLE_BYTES = 256;
 const MAX_LINK_LENGTH = 800;
 
+/** A bot that requires a keyword drops messages without it, and the documentation promises `Tocsin` in each. */
+const SIGNATURE = 'Sent by Tocsin';
+
 /** These stand in for the color of a message in services that have none. */
 const COLOR_EMOJIS = { red: '🔴', blue: '🔵', green: '🟢', grey: '⚪' };
 
@@ -49,7 +52,7 @@ export function renderGroupChatMessage(
   // Tocsin's message has its own links, and always fits. Any other body comes last, so that only it is truncated.
   const assemble = (body: string): string => {
     const paragraphs = rendering.getsMessage(config.message)
-      ? [heading, body, mentionLine]
+      ? [heading, body, joinNonEmpty([mentionLine, SIGNATURE], ' · ')]
       : [heading, mentionLine, formatLinks(facts, markup), body];
     return joinNonEmpty(paragraphs, '\n\n');
   };

@@ -1,6 +1,9 @@
 import { listTemplates } from '../../../config/lint-templates';
 import type { NotifierConfig } from '../../../config/notifier-config';
+import { loadEngines } from '../../../receivers/configured.integration';
+import { DefaultText } from '../../../receivers/templates/default-text';
 import { NotificationFacts } from '../../../receivers/templates/notification-facts';
+import { renderMessage } from '../../../receivers/templates/rendering';
 import { integrationKey } from '../../../storage/notifications/integration';
 import { isNotifiedAsFiring } from '../../../storage/notifications/notification-record';
 import { SimulatedNotifier } from '../simulation/simulated-notifier.task';
@@ -25,7 +28,7 @@ export async function simulateNotifications(config: NotifierConfig, scenario: Sc
       resolved: labelsOf(false),
       texts: [],
     };
-    known.texts.push(...messageTexts(config, notification));
+    known.texts.push(...(await messageTexts(config, notification)));
     sent.set(key, known);
   }
   return [...sent.values()];
@@ -35,22 +38,24 @@ export async function simulateNotifications(config: NotifierConfig, scenario: Sc
  * Returns the texts of a notification's message: its integration's rendered templates, or their errors. For an
  * integration without templates, such as most webhooks, returns the alerts' label and annotation values.
  */
-function messageTexts(
+async function messageTexts(
   config: Pick<NotifierConfig, 'receivers' | 'people' | 'templates'>,
   notification: SimulatedNotification,
-): string[] {
+): Promise<string[]> {
   for (const { name, integrations } of config.receivers) {
     const integration = integrations.find(
       ({ kind, index }) => integrationKey(name, kind, index) === notification.integration,
     );
     if (integration === undefined) continue;
-    const run = config.templates[integration.config.templateLanguage].of(
-      new NotificationFacts(notification, name, SIMULATED_URL),
-    );
+    const isForPerson = config.people.includes(name);
+    const facts = new NotificationFacts({ ...notification, ...(isForPerson && { isForPerson }) }, name, SIMULATED_URL);
+    const { templates, library } = await loadEngines(integration, config.templates, isForPerson);
+    const defaults = Object.values(integration.config).filter((value) => value instanceof DefaultText);
     const texts = listTemplates(integration).flatMap(({ source, form, isSecret }) => {
       if (isSecret) return [];
-      const rendered = run[form](source);
-      return [rendered.ok ? rendered.text : rendered.error];
+      const setting = defaults.find(({ template }) => template === source) ?? source;
+      const rendered = renderMessage(facts, templates, (rendering) => rendering[form](setting), null, library);
+      return [rendered.ok ? (rendered.fallbackReason ?? rendered.message) : rendered.error];
     });
     if (texts.length > 0) return texts;
     return notification.alerts.flatMap(({ labels, annotations }) => Object.values({ ...labels, ...annotations }));
