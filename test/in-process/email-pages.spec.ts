@@ -16,7 +16,8 @@ async function fireAlert(global: object, templates = ''): Promise<Email> {
   const directory = await started.add(new TempDirectory());
   const onCall = {
     people: { alice: { contacts: [{ email: 'alice@example.org' }] } },
-    escalation_policies: { team: { steps: [{ notify: [{ person: 'alice' }] }] } },
+    schedules: { team: { location: 'Asia/Tokyo', rotations: [{ people: ['alice'], start: '2026-01-01 09:00' }] } },
+    escalation_policies: { team: { steps: [{ notify: [{ schedule: 'team' }] }] } },
   };
   const onCallFile = directory.write('oncall.yml', JSON.stringify(onCall));
   const notifier = new ClockedNotifier(new FakeClock(NOON_MS), { onCallFile, externalUrl: 'http://tocsin.test' });
@@ -50,6 +51,7 @@ describe('a page by email', () => {
       const page = await fireAlert({ template_language: language });
       expect(page.text).toMatch(/^DiskFull.*You are on call for team\..*Acknowledge: http:\/\/tocsin\.test\/a\//s);
       expect(page.html).toContain('http://tocsin.test/a/');
+      expect(page.text).toContain('Firing since Mon 21:00 JST');
       expect(page.subject).toBe('[Firing] DiskFull: db1');
       for (const part of [page.text, page.html]) expect(part).toContain('No data: db1 is down');
     },

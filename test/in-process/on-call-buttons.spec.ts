@@ -95,7 +95,7 @@ describe('the buttons of Telegram', () => {
     await notifier.pass(1);
     const texts = () => slack.of('U024BE7LH').map(({ attachments }) => attachments[0]?.text);
     expect(texts()).toHaveLength(2);
-    expect(texts()[1]).toBe('Acknowledged by alice\n\nDiskFull db1\n\nNot acknowledged, still firing:\nDiskFull db2');
+    expect(texts()[1]).toContain('*Acknowledged*: db1\n*Not acknowledged*: db2\nAcknowledged by alice');
     await notifier.pass(5 * MINUTE_MS);
     expect(texts()).toHaveLength(3);
     expect(slack.of('U024BE7LH')[2]?.attachments[0]).toMatchObject({ text: expect.stringContaining('*New*') });

@@ -231,6 +231,11 @@ describe("the user's templates", () => {
     }
   });
 
+  it('get a text part without the preheader', () => {
+    const { text } = email(SITUATIONS.page, { entry: { html: '{{> tocsin.email}}' }, language: 'handlebars' });
+    expect(text).toMatch(/^Critical · Firing since/);
+  });
+
   it("can't call a timeout resolved by mixing message with their own idea of the state", async () => {
     const entry = { text: '{{#if firing}}Bad{{else}}Fixed{{/if}} {{message.headline}}' };
     expect((await send('slack', SITUATIONS['timed out'], { entry })).body).toMatch(/^Unknown/);
