@@ -126,7 +126,7 @@ describe('the health checks in the web UI', () => {
   }, 120_000);
 
   it('link from Status only to other screens', async () => {
-    const problems = ['storage', 'targets'].map((check) => ({ check, status: 'warning', title: check, detail: '' }));
+    const problems = ['storage', 'targets'].map((check) => ({ check, status: 'warning', title: check, detail: [] }));
     const json = { ...(await readHealth(tocsin.url)), problems };
     const { page } = await openPage(browser, `${tocsin.url}/#/status`);
     await page.route('**/tocsin/v1/health', (route) => route.fulfill({ json }));
