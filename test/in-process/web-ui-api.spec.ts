@@ -109,7 +109,7 @@ describe('API of the web UI', () => {
         body: '{"status":"success"}',
       });
       expect(await client.get('secret')).toMatchObject({ kind: 'failed', reason: expect.stringContaining('401') });
-      expect(paths).toEqual(['/api/v1/rules?type=alert', '/secret']);
+      expect(paths).toEqual(['/api/tocsin/v1/rules/status', '/api/v1/rules?type=alert', '/secret']);
     } finally {
       await client.close();
       evaluator.closeAllConnections();

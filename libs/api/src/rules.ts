@@ -72,6 +72,11 @@ export interface AlertingRule extends EvaluatedRule {
    * The rule's labels after adding external labels and applying `alert_relabel_configs`. See `RuleAlert.sentLabels`.
    */
   readonly sentLabels?: Labels;
+  /**
+   * The external labels that the rule's alerts are sent with. Present only if Prometheus or vmalert evaluates the rule.
+   * Not in Prometheus's API.
+   */
+  readonly externalLabels?: Labels;
   /** `unknown` if the rule has never been evaluated. */
   readonly state: 'firing' | 'pending' | 'inactive' | 'unknown';
   /** The rule's `for` duration, in seconds. */
@@ -194,8 +199,12 @@ export interface EvaluationStatus {
    * in RFC 3339. Absent while Redis is usable.
    */
   readonly outageSince?: string;
-  /** Number of targets whose last scrape failed. Absent if there are none. */
+  /** Number of targets whose last scrape failed. Default: 0. */
   readonly targetsDown?: number;
+  /** Number of failing rules in Prometheus or vmalert. Tocsin's evaluator reports its own with an alert instead. */
+  readonly rulesFailing?: number;
+  /** False if the server has neither targets nor a query API, like vmalert. Default: true. */
+  readonly hasMetrics?: boolean;
 }
 
 /** A job that delivers no metrics, because all its targets are down or its sender has stopped pushing. */

@@ -1,4 +1,4 @@
-import type { TargetsHealth } from '@tocsin/api/health';
+import { listDownJobs, type TargetsHealth } from '@tocsin/api/health';
 import { findMax } from '@tocsin/common/collections';
 import { ascending } from '@tocsin/common/order';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
@@ -27,6 +27,9 @@ export function summarizeTargets(targets: readonly ScrapedTarget[]): TargetsHeal
       error: error ?? '',
       since: formatRfc3339Millis(sinceMs),
     })),
+    downJobs: listDownJobs(
+      targets.map(({ target, last }) => ({ labels: target.labels, isDown: last?.isUp === false })),
+    ),
     scrapedAt: scraped.length === 0 ? null : formatRfc3339Millis(latestMs),
   };
 }

@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { clamp } from '@tocsin/common/order';
+import { listsAlert } from '@tocsin/api/alert-origin';
 import { isLate, type LastPush } from '@tocsin/api/pushes';
 import type { InstantQueryData, RangeQueryData } from '@tocsin/api/queries';
 import type { Omissions } from '@tocsin/api/reloads';
@@ -14,14 +15,7 @@ import { checkRuleData } from './check-rule-data.service';
 import { EvaluatorClient, loadData } from './evaluator.client';
 import { buildPendingQueries, type PendingPeriods, type QueryRange, readPendingPeriods } from './pending-periods';
 import { buildDataQueries, type RuleData, type Series } from './rule-data';
-import {
-  type EvaluatedRule,
-  EVALUATOR_TIMEOUT_MS,
-  findRuleAlert,
-  readResponseData,
-  readRules,
-  buildRulesPath,
-} from './rule-lookup';
+import { type EvaluatedRule, EVALUATOR_TIMEOUT_MS, readResponseData, readRules, buildRulesPath } from './rule-lookup';
 
 /**
  * PromQL for the longest gap between two pushes in the last day, in seconds. Five-minute steps keep it cheap. A group
@@ -53,6 +47,9 @@ export interface AlertGraph extends QueryRange {
  */
 const GRAPH_TIMEOUT_MS = 1_000;
 
+/** There is no evaluator, or it runs no queries, like vmalert. */
+class NoDatasourceError extends Error {}
+
 /** Queries the evaluator's datasource, through the evaluator. */
 @Injectable()
 export class DatasourceClient {
@@ -65,7 +62,7 @@ export class DatasourceClient {
 
   /**
    * Queries the data behind a rule for an alert with these labels: missing series, down targets, and values. `atMs` is
-   * an earlier time, or null for now. Returns null if the rule has no selectors to query.
+   * an earlier time, or null for now. Returns null if the rule has no selectors, or the evaluator runs no queries.
    */
   async ruleData(rule: EvaluatedRule, labels: Labels, atMs: number | null = null): Promise<RuleData | null> {
     const queries = buildDataQueries(rule, labels);
@@ -77,6 +74,7 @@ export class DatasourceClient {
         listDroppingJobs: (metric) => this.listDroppingJobs(metric),
       });
     } catch (error) {
+      if (error instanceof NoDatasourceError) return null;
       return { kind: 'failed', reason: describeError(error) };
     }
   }
@@ -121,7 +119,8 @@ export class DatasourceClient {
     const range = { startMs: endMs - rangeMs, endMs, stepMs: rangeMs / 120 };
     try {
       const rules = await this.evaluator.get(buildRulesPath(readAlertName(labels), labels), GRAPH_TIMEOUT_MS);
-      const rule = findRuleAlert(readRules(rules, labels), labels)?.rule;
+      const lookup = readRules(rules, labels);
+      const rule = lookup.kind === 'rules' ? lookup.rules.find((one) => listsAlert(one, labels)) : undefined;
       if (rule === undefined || rule.datasourceType === 'vlogs') return null;
       const expr = rule.query;
       const { measured, thresholds } = parseCondition(expr);
@@ -148,7 +147,8 @@ export class DatasourceClient {
   private async ask<Data>(path: string, params: Record<string, string>, timeoutMs: number): Promise<Data> {
     const search = new URLSearchParams({ ...params, timeout: `${timeoutMs / 1_000}s` });
     const parsed = readResponseData<Data>(await this.evaluator.get(`api/v1/${path}?${search}`, timeoutMs));
-    if (parsed.kind !== 'data') throw new Error(parsed.kind === 'failed' ? parsed.reason : parsed.kind);
+    if (parsed.kind === 'no evaluator') throw new NoDatasourceError();
+    if (parsed.kind === 'failed') throw new Error(parsed.reason);
     return parsed.data;
   }
 

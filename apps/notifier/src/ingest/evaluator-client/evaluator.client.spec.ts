@@ -42,7 +42,7 @@ describe('EvaluatorClient', () => {
   });
 
   it('hides the configured part of a URL in errors, but not the query', async () => {
-    const client = openClient(`${(await startEvaluator(400)).url}/secret-prefix`);
+    const client = openClient(`${(await startEvaluator(422)).url}/secret-prefix`);
     expect(await client.get('api/v1/query_range?query=node_load1')).toMatchObject({
       body: '<redacted>/api/v1/query_range?query=node_load1',
     });

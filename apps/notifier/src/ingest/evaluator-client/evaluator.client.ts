@@ -2,11 +2,13 @@ import { Injectable } from '@nestjs/common';
 import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { HttpClient, HttpClientOptions } from '@tocsin/http/client/http-client.client';
 import { DEFAULT_HTTP_CONFIG, type HttpConfig } from '@tocsin/http/client/http-config';
+import { RemoteEvaluatorClient } from './remote-evaluator.client';
 import { type Evaluator, EVALUATOR_TIMEOUT_MS, type EvaluatorResponse, readResponseData } from './rule-lookup';
 
 /**
  * The base URLs of one or more evaluators, or the evaluator of this process, which is called directly. Null if none is
- * configured. Any evaluator of a cluster will do, because each knows the state of all rules.
+ * configured. Any evaluator of a cluster will do, because each knows the state of all rules. The URLs may also
+ * be those of Prometheus or vmalert replicas.
  */
 export type KnownEvaluator =
   | readonly string[]
@@ -29,12 +31,13 @@ const MAX_BYTES = 64 * 1024 * 1024;
 @Injectable()
 export class EvaluatorClient {
   private readonly http: HttpClient;
+  private readonly remotesByUrl = new Map<string, Evaluator>();
   /** The base URL that responded last. It is tried first, so that a stopped evaluator delays only one request. */
   private preferredUrl: string | null = null;
 
   constructor(
     private readonly options: EvaluatorOptions,
-    client: HttpClientOptions,
+    private readonly client: HttpClientOptions,
   ) {
     // A flag names the evaluator, not the configuration, so the limits on where receivers may send do not apply.
     this.http = new HttpClient(options.evaluatorHttp ?? DEFAULT_HTTP_CONFIG, client);
@@ -62,12 +65,20 @@ export class EvaluatorClient {
     const preferred = urls.filter((url) => url === this.preferredUrl);
     let response: EvaluatorResponse = { kind: 'no evaluator' };
     for (const baseUrl of new Set([...preferred, ...urls])) {
-      response = await this.request(baseUrl, path, timeoutMs);
-      if (response.kind !== 'response' || response.status === 503) continue;
+      response = await this.getRemote(baseUrl).get(path, timeoutMs);
+      if (response.kind === 'no evaluator') break;
+      if (response.kind === 'failed' || response.status === 503) continue;
       this.preferredUrl = baseUrl;
       break;
     }
     return response;
+  }
+
+  private getRemote(baseUrl: string): Evaluator {
+    const server: Evaluator = { get: (path, timeoutMs) => this.request(baseUrl, path, timeoutMs) };
+    const remote = this.remotesByUrl.get(baseUrl) ?? new RemoteEvaluatorClient(server, this.client.clock);
+    this.remotesByUrl.set(baseUrl, remote);
+    return remote;
   }
 
   private async request(baseUrl: string, path: string, timeoutMs: number): Promise<EvaluatorResponse> {

@@ -27,7 +27,7 @@ function ForwardedOperation(path: string, facts: Pick<Operation, 'id' | 'query' 
 
 /**
  * Proxies the web UI's requests to an evaluator, which browsers may not be able to reach. Responds with 204 if there is
- * none.
+ * none, or if it is a Prometheus or vmalert that doesn't have the data.
  */
 @Controller('api/tocsin/v1')
 export class EvaluatorController {

@@ -1,7 +1,7 @@
 import type { RangeQueryData } from '@tocsin/api/queries';
 import { findMax } from '@tocsin/common/collections';
 import { clamp } from '@tocsin/common/order';
-import { hasEntries } from '@tocsin/common/records';
+import { filterEntries, hasEntries } from '@tocsin/common/records';
 import { DAY_MS, HOUR_MS } from '@tocsin/common/time/units';
 import type { Labels } from '@tocsin/labels/label-set';
 import { restrictToSeries } from '@tocsin/promql/condition';
@@ -52,7 +52,9 @@ export function buildPendingQueries(rule: EvaluatedRule, labels: Labels, endMs: 
   const wantedMs = clamp(12 * forMs, HOUR_MS, DAY_MS);
   const steps = Math.min(Math.floor(wantedMs / stepMs), MAX_POINTS);
   const own = listSeriesLabels(rule, labels);
-  const matchers = Object.entries({ alertname: rule.name, ...own });
+  // The fixed labels tell this rule's series from those of other rules with its name.
+  const fixed = filterEntries(rule.labels, (_, value) => !value.includes('{{'));
+  const matchers = Object.entries({ ...fixed, alertname: rule.name, ...own });
   const selector = matchers.map(([name, value]) => `${quoteName(name)}=${JSON.stringify(value)}`).join(',');
   return {
     recorded: `max without (alertstate) (ALERTS{${selector}})`,

@@ -1,11 +1,14 @@
+import { buildRulesQuery, canProduce, listsAlert } from '@tocsin/api/alert-origin';
 import type { AlertingRule, PrometheusResponse, RuleAlert, Rules } from '@tocsin/api/rules';
-import { type Labels, createLabels, labelValue } from '@tocsin/labels/label-set';
+import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { parseJsonObject } from '../../receivers/sending/http-outcome';
+import { canSelect } from './rule-selectors';
 
 /** The outcome of a GET request to an evaluator. */
 export type EvaluatorResponse =
   /** `body` is JSON text. */
   | { readonly kind: 'response'; readonly status: number; readonly body: string }
+  /** None is configured, or it is a Prometheus or vmalert that doesn't have this kind of data. */
   | { readonly kind: 'no evaluator' }
   /** `isRejected` means that the evaluator is running but rejects the notifier's credentials. */
   | { readonly kind: 'failed'; readonly reason: string; readonly isRejected?: true };
@@ -50,23 +53,14 @@ interface EvaluatedAlert extends RuleAlert {
   readonly evaluatedLabels?: Labels;
 }
 
-/** The maximum length of the labels in a URL. Node.js accepts only 16 KiB of request headers. */
-const MAX_LABELS_LENGTH = 4_096;
-
-/**
- * Returns the request path for the rules with this name. It asks only for alerts with these labels, because a rule may
- * have thousands. Labels that don't fit into the URL are left out, so the response may have a few extra alerts.
- */
+/** Returns the request path for the rules with this name, and for their alerts with these labels. */
 export function buildRulesPath(alertname: string, labels: Labels): string {
-  let length = 0;
-  const sent = Object.entries(labels).filter((label) => {
-    const ownLength = encodeURIComponent(JSON.stringify(label)).length;
-    if (length + ownLength > MAX_LABELS_LENGTH) return false;
-    length += ownLength;
-    return true;
-  });
-  const alertLabels = JSON.stringify(createLabels(sent));
-  return `api/v1/rules?${new URLSearchParams({ type: 'alert', 'rule_name[]': alertname, alert_labels: alertLabels })}`;
+  return `api/v1/rules?${buildRulesQuery(alertname, labels)}`;
+}
+
+/** Returns whether the server doesn't have the path of a valid request. vmalert says so with 400. */
+export function isUnknownPath(response: EvaluatorResponse): boolean {
+  return response.kind === 'response' && (response.status === 404 || response.status === 400);
 }
 
 /** Extracts `data` from a response in the format of Prometheus's API, or returns why there is none. */
@@ -101,20 +95,26 @@ function withSentLabels(alert: RuleAlert): EvaluatedAlert {
 export function splitRulesByLabels(lookup: RuleLookup, labels: Labels): RuleLookup {
   if (lookup.kind !== 'rules') return lookup;
   const all = [...lookup.rules, ...lookup.others];
-  const rules = all.filter((rule) => isPossible(rule, labels));
+  const rules = chooseRules(all, labels);
   return { kind: 'rules', rules, others: all.filter((rule) => !rules.includes(rule)) };
 }
 
-/** Returns whether none of the rule's labels contradicts a wanted one. A templated label can have any value. */
-function isPossible(rule: AlertingRule, wanted: Labels): boolean {
-  return Object.entries(rule.labels).every(
-    ([name, value]) => value.includes('{{') || (labelValue(wanted, name) ?? value) === value,
-  );
+/** Chooses among the rules of one name: by their alerts, or else by their labels and then by their selectors. */
+function chooseRules(rules: readonly EvaluatedRule[], wanted: Labels): EvaluatedRule[] {
+  const listing = rules.filter((rule) => listsAlert(rule, wanted));
+  if (listing.length > 0) return listing;
+  // Relabeling, or a series that overrides an external label, can give an alert labels that contradict its rule's.
+  const hasMatchingAlert = ({ alerts }: EvaluatedRule) => alerts?.some(({ labels }) => hasLabels(labels, wanted));
+  const possible = rules.filter((rule) => canProduce(rule, wanted) || hasMatchingAlert(rule));
+  if (possible.length < 2) return possible;
+  const selecting = possible.filter((rule) => canSelect(rule, wanted) || hasMatchingAlert(rule));
+  return selecting.length > 0 ? selecting : possible;
 }
 
 /**
  * Finds the evaluator's alert that corresponds to these labels, and its rule. Null if there is none. `labels` may have
- * extra labels, because older evaluators don't report external labels.
+ * extra labels, because older Tocsin evaluators don't report external labels. With Prometheus, extra labels mean that
+ * the alert is another server's.
  */
 export function findRuleAlert(
   lookup: RuleLookup,
@@ -122,10 +122,24 @@ export function findRuleAlert(
 ): { rule: EvaluatedRule; alert: EvaluatedAlert } | null {
   if (lookup.kind !== 'rules') return null;
   for (const rule of lookup.rules) {
+    if (rule.externalLabels !== undefined && !listsAlert(rule, labels)) continue;
     const alert = rule.alerts?.find((one) => hasLabels(labels, one.labels));
     if (alert !== undefined) return { rule, alert };
   }
   return null;
+}
+
+/**
+ * Leaves out the alerts that a Prometheus lists as pending although they are firing. Its replicas don't share their
+ * state, so one can lag behind the other.
+ */
+export function omitLaggingAlerts(lookup: RuleLookup, isFiring: (labels: Labels) => boolean): RuleLookup {
+  if (lookup.kind !== 'rules') return lookup;
+  const rules = lookup.rules.map((rule) => {
+    if (rule.externalLabels === undefined || rule.alerts === null) return rule;
+    return { ...rule, alerts: rule.alerts.filter(({ state, labels }) => state === 'firing' || !isFiring(labels)) };
+  });
+  return { ...lookup, rules };
 }
 
 /** Returns whether `labels` contains all of `wanted`. */

@@ -188,6 +188,10 @@ function whyNot({ rules: lookup, labels, similarRule, unlistedRuleFile, configs 
     case 'rules': {
       const [rule] = lookup.rules;
       const [other] = lookup.others;
+      const external = other?.externalLabels ?? {};
+      const isOtherServer = listDifferingLabels(external, labels).some((label) => Object.hasOwn(labels, label));
+      if (rule === undefined && isOtherServer)
+        return sentence` here. It may be pending on another Prometheus: Tocsin reads the one with ${formatLabelSet(external)}`;
       if (rule === undefined && other !== undefined)
         return sentence`: the rule ${name} has other labels, ${formatLabelSet(other.labels)}`;
       if (unlistedRuleFile !== null) {

@@ -3,9 +3,11 @@ import type { TimelineKind } from '@tocsin/api/timeline';
 import { InvalidQueryError } from '@tocsin/common/errors/app-error';
 import { Clock } from '@tocsin/common/time/clock';
 import { runInSlices } from '@tocsin/common/time/slices';
+import { isResolved } from '@tocsin/labels/alert';
+import { fingerprint } from '@tocsin/labels/fingerprint';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { getFlushTimeMs } from '../../dispatch/flush-steps/flush';
-import { splitRulesByLabels } from '../../ingest/evaluator-client/rule-lookup';
+import { omitLaggingAlerts, type RuleLookup, splitRulesByLabels } from '../../ingest/evaluator-client/rule-lookup';
 import { MAX_LOOKAHEAD_MS } from '../../on-call/schedules/schedule';
 import { explainAlert, explainLater } from './explain-alert';
 import type { Explanation } from './explanation';
@@ -55,15 +57,13 @@ export class ExplainService {
     if (aheadMs > MAX_LOOKAHEAD_MS) throw new InvalidQueryError('at: expected a time at most a year from now');
     if (atMs !== null && aheadMs < 0) return this.explainEarlier(typed, atMs, isExact);
     const [typedRules, configs] = await Promise.all([
-      atMs === null ? ruleChecks.findRules(typed) : NOT_ASKED,
+      atMs === null ? this.findRules(typed) : NOT_ASKED,
       this.configs.load(),
     ]);
     const known = { alerts: sources.alerts, rules: typedRules, nowMs: clock.nowMs() };
     const found = lookUpAlert(typed, known, isExact);
     const isNameInferred = atMs === null && labelValue(typed, 'alertname') === undefined;
-    const rules = isNameInferred
-      ? await ruleChecks.findRules(found.labels)
-      : splitRulesByLabels(typedRules, found.labels);
+    const rules = isNameInferred ? await this.findRules(found.labels) : splitRulesByLabels(typedRules, found.labels);
     const groups = sources.listGroups(found);
     const loaded = await this.deliveries.loadRecords(groups);
     const nowMs = this.getPresentMs(loaded.records);
@@ -85,6 +85,13 @@ export class ExplainService {
       this.completeHints(explanation, source),
     ]);
     return { ...explanation, ...findings, hints, rejection, past, configs };
+  }
+
+  private async findRules(wanted: Labels): Promise<RuleLookup> {
+    return omitLaggingAlerts(await this.ruleChecks.findRules(wanted), (labels) => {
+      const alert = this.sources.alerts.get(fingerprint(labels));
+      return alert !== undefined && !isResolved(alert, this.clock.nowMs());
+    });
   }
 
   /**

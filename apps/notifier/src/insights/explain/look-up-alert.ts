@@ -39,7 +39,7 @@ export function lookUpAlert(typed: Labels, known: Known, isExact: boolean): Aler
 }
 
 function completeLabels(typed: Labels, known: Known): Omit<AlertLookupResult, 'fingerprint'> {
-  const pending = pendingAlerts(known.rules);
+  const pending = listRuleAlerts(known.rules, 'pending');
   const isExact = known.alerts.get(fingerprint(typed)) !== undefined || pending.some((one) => hasLabels(typed, one));
   if (isExact) return { labels: typed, matching: [] };
   const matching = findMatching(typed, pending, known);
@@ -48,15 +48,15 @@ function completeLabels(typed: Labels, known: Known): Omit<AlertLookupResult, 'f
   return matching.length === 1 ? { labels: only.labels, matching: [] } : { labels: typed, matching };
 }
 
-function pendingAlerts(rules: RuleLookup): readonly Labels[] {
+function listRuleAlerts(rules: RuleLookup, wanted: 'pending' | 'firing'): readonly Labels[] {
   const alerts = listRules(rules).flatMap((rule) => rule.alerts ?? []);
-  return alerts.filter(({ state }) => state === 'pending').map(({ labels }) => labels);
+  return alerts.filter(({ state }) => state === wanted).map(({ labels }) => labels);
 }
 
 function findMatching(
   typed: Labels,
   pending: readonly Labels[],
-  { alerts, nowMs }: Pick<Known, 'alerts' | 'nowMs'>,
+  { alerts, rules, nowMs }: Known,
 ): readonly MatchingAlert[] {
   const current: MatchingAlert[] = [];
   const resolved: MatchingAlert[] = [];
@@ -67,6 +67,10 @@ function findMatching(
     else current.push({ labels: alert.labels, state: 'firing' });
   }
   for (const labels of pending) if (hasLabels(labels, typed)) current.push({ labels, state: 'pending' });
+  if (current.length === 0) {
+    const notArrived = listRuleAlerts(rules, 'firing').filter((labels) => hasLabels(labels, typed));
+    for (const labels of notArrived) current.push({ labels, state: 'firing' });
+  }
   return (current.length > 0 ? current : resolved).sort(ascending(getSeverityRank));
 }
 

@@ -1,18 +1,19 @@
-import type { EvaluatorHealth, RulesHealth, TargetsHealth } from '@tocsin/api/health';
+import type { RulesHealth, TargetsHealth } from '@tocsin/api/health';
 import { formatCount } from '@tocsin/common/format-count';
+import type { ReportedHealth } from '../../ingest/evaluator-client/prometheus.client';
 import { type CheckResult, type Finding, formatNames, toPendingResult, toResult } from './check-result';
 
 /** What a notifier knows about the evaluator. */
 export type EvaluatorFacts =
-  /** No evaluator is expected, as when Prometheus evaluates the rules. */
+  /** No evaluator is expected, because there is neither `--evaluator.url` nor a heartbeat in Redis. */
   | { readonly kind: 'none' }
   /** No evaluator has been running for a while. `since` is RFC 3339. */
   | { readonly kind: 'unavailable'; readonly since: string }
   /** The request failed just now, as it does during a restart. */
   | { readonly kind: 'no response'; readonly reason: string }
-  /** An evaluator is running, but the notifier doesn't have its URL, or that URL leads to another server. */
+  /** An evaluator is running, but the notifier doesn't have its URL. */
   | { readonly kind: 'running' }
-  | { readonly kind: 'reported'; readonly health: EvaluatorHealth };
+  | { readonly kind: 'reported'; readonly health: ReportedHealth };
 
 /** Checks the targets and the rules. Leaves out either check if there is nothing to check. */
 export function checkEvaluator(facts: EvaluatorFacts): CheckResult[] {
@@ -40,18 +41,17 @@ export function checkEvaluator(facts: EvaluatorFacts): CheckResult[] {
   }
 }
 
-function checkTargets({ total, up, down, longestDown, scrapedAt }: TargetsHealth): CheckResult {
+function checkTargets({ total, up, down, longestDown, downJobs = [], scrapedAt }: TargetsHealth): CheckResult {
   const [first] = longestDown;
   if (first !== undefined) {
     const instances = longestDown.map(({ instance }) => instance);
     const names = formatNames(instances, down);
-    const since = { time: first.since };
-    const detail =
-      down === 1
-        ? [`Scrapes of ${names} have failed since `, since, `: ${first.error}.`]
-        : [`${names} can't be scraped. ${first.instance} has failed since `, since, `: ${first.error}.`];
+    const since = first.since === undefined ? [] : [' since ', { time: first.since }];
+    const subject = down === 1 ? `Scrapes of ${names} have` : `${names} can't be scraped. ${first.instance} has`;
+    const detail = [`${subject} failed`, ...since, `: ${first.error}.`];
     const title = `${formatCount(down, 'target is', 'targets are')} down`;
-    return toResult('targets', `${down} of ${total} down`, ['Since ', since], [{ status: 'critical', title, detail }]);
+    const proof = first.since === undefined ? [names] : ['Since ', { time: first.since }];
+    return toResult('targets', `${down} of ${total} down`, proof, [{ status: 'critical', title, detail, downJobs }]);
   }
   const summary = `${up} of ${total} up`;
   if (scrapedAt === null || up < total) return toPendingResult('targets', summary, ['Waiting for the first scrape']);

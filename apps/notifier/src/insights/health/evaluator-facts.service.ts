@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
-import type { EvaluatorHealth } from '@tocsin/api/health';
 import { EvaluatorClient } from '../../ingest/evaluator-client/evaluator.client';
+import type { ReportedHealth } from '../../ingest/evaluator-client/prometheus.client';
 import { EVALUATOR_TIMEOUT_MS, readResponseData } from '../../ingest/evaluator-client/rule-lookup';
 import { StateConnection } from '../../storage/cluster/state-connection';
 import type { EvaluatorFacts } from './evaluator-checks';
@@ -24,10 +24,9 @@ export class EvaluatorFactsService {
       .get('api/tocsin/v1/rules/health', EVALUATOR_TIMEOUT_MS)
       // An evaluator in this process throws while it stops.
       .catch(() => ({ kind: 'failed', reason: 'the evaluator is stopping' }) as const);
-    const parsed = readResponseData<EvaluatorHealth>(response);
+    const parsed = readResponseData<ReportedHealth>(response);
     if (parsed.kind === 'data') return { kind: 'reported', health: parsed.data };
-    const isOtherServer = response.kind === 'response' && response.status === 404;
-    if (isOtherServer || (parsed.kind === 'no evaluator' && hasLiveEvaluator)) return { kind: 'running' };
+    if (parsed.kind === 'no evaluator' && hasLiveEvaluator) return { kind: 'running' };
     const since = this.status.unavailableSince;
     if (since !== undefined) return { kind: 'unavailable', since };
     if (parsed.kind === 'failed') return { kind: 'no response', reason: parsed.reason };

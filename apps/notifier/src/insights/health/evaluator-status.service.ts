@@ -22,8 +22,8 @@ const GRACE_MS = 15_000;
 
 /**
  * Checks whether rules are being evaluated, for the web UI's banners. An evaluator counts as running if
- * `--evaluator.url` responds or if Redis has a recent evaluator heartbeat. Without that flag or any heartbeat, as when
- * Prometheus evaluates the rules, no evaluator is expected.
+ * `--evaluator.url` responds or if Redis has a recent evaluator heartbeat. Without that flag or any heartbeat,
+ * no evaluator is expected.
  */
 @Injectable()
 export class EvaluatorStatusService {

@@ -1,0 +1,111 @@
+import type { EvaluatorHealth } from '@tocsin/api/health';
+import type { EvaluationStatus, Rules } from '@tocsin/api/rules';
+import { describeError } from '@tocsin/common/log/log';
+import { clamp } from '@tocsin/common/order';
+import type { Clock } from '@tocsin/common/time/clock';
+import { hasPassed } from '@tocsin/common/time/set-back';
+import { summarizeRules, summarizeTargets } from './prometheus-health';
+import { toTocsinRules } from './prometheus-rules';
+import { CONFIG, parseResponse, QUERY_RESULT, RULES, type Schema, SENT_UNCHANGED, TARGETS } from './prometheus.schema';
+import { type Evaluator, type EvaluatorResponse, isUnknownPath } from './rule-lookup';
+
+/** The health of any evaluator. Only Tocsin's own is a member of the installation, and reports its files. */
+export type ReportedHealth = Pick<EvaluatorHealth, 'rules' | 'targets'> & Partial<EvaluatorHealth>;
+
+/** The health is computed from all rules and targets, so the more there are, the longer it is reused. */
+const KEEP_HEALTH_MS = { perItem: 10, min: 1_000, max: 60_000 };
+
+/**
+ * Makes Prometheus or vmalert respond like Tocsin's evaluator, so that no caller has to tell them apart (ADR 66). A
+ * request for something that the server can't do gets `no evaluator`.
+ */
+export class PrometheusClient implements Evaluator {
+  /** Our probes that the server has rejected. They aren't repeated, because vmalert logs each one. */
+  private readonly unknownPaths = new Set<string>();
+  private health: { readonly atMs: number; readonly keepMs: number; readonly value: ReportedHealth } | null = null;
+  private canQuery: boolean | null = null;
+
+  constructor(
+    private readonly server: Evaluator,
+    private readonly clock: Clock,
+  ) {}
+
+  /** Responds to a request for a path below `api/`. Never throws. */
+  async get(path: string, timeoutMs: number): Promise<EvaluatorResponse> {
+    const [endpoint = ''] = path.split('?', 1);
+    try {
+      switch (endpoint) {
+        case 'api/v1/rules':
+          return toResponse(await this.loadRules(new URLSearchParams(path.slice(endpoint.length)), timeoutMs));
+        case 'api/tocsin/v1/rules/health':
+          return toResponse(await this.loadHealth(timeoutMs));
+        case 'api/tocsin/v1/rules/status':
+          return toResponse(await this.loadStatus(timeoutMs));
+        default: {
+          const isServed = endpoint.startsWith('api/v1/') && (await this.hasMetrics(timeoutMs));
+          return isServed ? await this.server.get(path, timeoutMs) : { kind: 'no evaluator' };
+        }
+      }
+    } catch (error) {
+      return { kind: 'failed', reason: describeError(error) };
+    }
+  }
+
+  private async loadRules(params: URLSearchParams, timeoutMs: number): Promise<Rules> {
+    // The alerts are needed even with `exclude_alerts`, to sum them up.
+    const forwarded = new URLSearchParams([...params].filter(([name]) => name === 'type' || name === 'rule_name[]'));
+    const [{ groups }, sending] = await Promise.all([
+      this.load(`api/v1/rules?${forwarded}`, RULES, timeoutMs),
+      this.loadIfServed('api/v1/status/config', CONFIG, timeoutMs),
+    ]);
+    return toTocsinRules(groups, sending ?? SENT_UNCHANGED, params);
+  }
+
+  private async loadHealth(timeoutMs: number): Promise<ReportedHealth> {
+    const atMs = this.clock.nowMs();
+    if (this.health !== null && !hasPassed(this.health.keepMs, this.health.atMs, atMs)) return this.health.value;
+    const [{ groups }, scraped] = await Promise.all([
+      this.load('api/v1/rules?exclude_alerts=true', RULES, timeoutMs),
+      this.loadIfServed('api/v1/targets?state=active', TARGETS, timeoutMs),
+    ]);
+    const rules = summarizeRules(groups, atMs);
+    const targets = scraped && summarizeTargets(scraped.activeTargets);
+    const { perItem, min, max } = KEEP_HEALTH_MS;
+    const keepMs = clamp(perItem * (rules.total + (targets?.total ?? 0)), min, max);
+    this.health = { atMs, keepMs, value: { rules, targets } };
+    return this.health.value;
+  }
+
+  private async loadStatus(timeoutMs: number): Promise<EvaluationStatus> {
+    const [{ rules, targets }, hasMetrics] = await Promise.all([
+      this.loadHealth(timeoutMs),
+      this.hasMetrics(timeoutMs),
+    ]);
+    return { jobsWithoutData: [], targetsDown: targets?.down ?? 0, rulesFailing: rules.failing, hasMetrics };
+  }
+
+  /** Returns whether the server runs queries. Throws if it doesn't respond. */
+  private async hasMetrics(timeoutMs: number): Promise<boolean> {
+    this.canQuery ??= (await this.loadIfServed('api/v1/query?query=1', QUERY_RESULT, timeoutMs)) !== null;
+    return this.canQuery;
+  }
+
+  /** Returns the data at a path. Throws if the request fails or the data doesn't match the schema. */
+  private async load<Data>(path: string, schema: Schema<Data>, timeoutMs: number): Promise<Data> {
+    return parseResponse(path, await this.server.get(path, timeoutMs), schema);
+  }
+
+  /** Like `load`, but returns null if the server doesn't have the path, or if a proxy forbids it. */
+  private async loadIfServed<Data>(path: string, schema: Schema<Data>, timeoutMs: number): Promise<Data | null> {
+    if (this.unknownPaths.has(path)) return null;
+    const response = await this.server.get(path, timeoutMs);
+    const isForbidden = response.kind === 'failed' && response.isRejected;
+    if (!isForbidden && !isUnknownPath(response)) return parseResponse(path, response, schema);
+    this.unknownPaths.add(path);
+    return null;
+  }
+}
+
+function toResponse(data: object): EvaluatorResponse {
+  return { kind: 'response', status: 200, body: JSON.stringify({ status: 'success', data }) };
+}

@@ -1,0 +1,43 @@
+// Tells which rule an alert comes from. Its name isn't enough, because rules and servers share names.
+import type { Labels } from './labels';
+import type { AlertingRule } from './rules';
+
+/** The maximum length of the labels in a URL. Node.js accepts only 16 KiB of request headers. */
+const MAX_LABELS_LENGTH = 4_096;
+
+/**
+ * Returns the parameters of `/api/v1/rules` for the rules with this name. They ask only for alerts with these labels,
+ * because a rule may have thousands. Labels that don't fit into the URL are left out, so the response may have a few
+ * extra alerts.
+ */
+export function buildRulesQuery(alertname: string, labels: Labels): URLSearchParams {
+  let length = 0;
+  const sent = Object.entries(labels).filter((label) => {
+    const ownLength = encodeURIComponent(JSON.stringify(label)).length;
+    if (length + ownLength > MAX_LABELS_LENGTH) return false;
+    length += ownLength;
+    return true;
+  });
+  const alertLabels = JSON.stringify(Object.fromEntries(sent));
+  return new URLSearchParams({ type: 'alert', 'rule_name[]': alertname, alert_labels: alertLabels });
+}
+
+/** Returns whether the rule lists a pending or firing alert that is sent with exactly these labels. */
+export function listsAlert({ alerts }: AlertingRule, wanted: Labels): boolean {
+  const count = Object.keys(wanted).length;
+  return (alerts ?? []).some(({ labels, sentLabels = labels }) => {
+    const sent = Object.entries(sentLabels);
+    return sent.length === count && sent.every(([name, value]) => wanted[name] === value);
+  });
+}
+
+/**
+ * Returns whether none of the rule's labels, and none of its server's external labels, contradicts a wanted one. A
+ * templated label can have any value.
+ */
+export function canProduce({ labels, sentLabels, externalLabels }: AlertingRule, wanted: Labels): boolean {
+  return Object.entries({ ...externalLabels, ...labels }).every(([name, value]) => {
+    if (value.includes('{{') || !Object.hasOwn(wanted, name)) return true;
+    return wanted[name] === value || wanted[name] === sentLabels?.[name];
+  });
+}
