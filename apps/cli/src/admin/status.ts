@@ -1,4 +1,5 @@
 import { type CheckStatus, type Health, type HealthText, isFailing, type Sender } from '@tocsin/api/health';
+import { formatAlertingSection, isWaitingForSender } from '@tocsin/api/prometheus-setup';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { callNotifier } from '../client/call-api';
 import { INCONCLUSIVE_EXIT_CODE, type RunCommand } from '../command-line/command';
@@ -25,7 +26,8 @@ export const status: RunCommand = async (flags, _args, console) => {
     path: '/api/tocsin/v1/health',
     expectedField: 'checks',
   });
-  console.out(formatOutput(flags, health, (printable) => formatHealth(printable, Date.now())));
+  const advice = isWaitingForSender(health) ? formatConnectionAdvice(flags.text('notifier.url')) : '';
+  console.out(formatOutput(flags, health, (printable) => formatHealth(printable, Date.now()) + advice));
   if (isFailing(health.status)) return 1;
   return health.status === 'ok' ? 0 : INCONCLUSIVE_EXIT_CODE;
 };
@@ -51,6 +53,11 @@ function formatHealth(health: Health, nowMs: number): string {
   if (senders.length > 0) sections.push(formatTitledTable([['SENDER', 'STATE', 'LAST ALERT', 'SENDS'], ...senders]));
   for (const error of errors) sections.push(`Error of the last reload: ${error}\n`);
   return sections.join('\n');
+}
+
+function formatConnectionAdvice(notifierUrl: string): string {
+  const lines = formatAlertingSection(new URL(notifierUrl));
+  return `\nTo connect Prometheus, add these lines to prometheus.yml, and reload it:\n\n${lines}`;
 }
 
 function describeHeartbeat({ heartbeat }: Sender): string {

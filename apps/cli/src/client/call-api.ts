@@ -230,7 +230,12 @@ function isHtml(response: HttpResponse): boolean {
 function describeProblem(response: HttpResponse, { pathname }: URL): string {
   const byStatus = STATUS_CODES[response.status] ?? 'unknown status';
   if (isHtml(response)) return isSuccess(response.status) ? "got HTML, possibly a proxy's login form" : byStatus;
-  if (response.body.trim() === UNKNOWN_PATH) return `this server does not have ${pathname}: check its address`;
+  // The second text is vmalert's.
+  const isUnknown = response.body.trim() === UNKNOWN_PATH || response.body.includes('unsupported path requested');
+  if (isUnknown && pathname.includes('/api/tocsin/v1/rules/')) {
+    return "this command needs Tocsin's own evaluator, not Prometheus, vmalert, or a notifier; check --evaluator.url";
+  }
+  if (isUnknown) return `this server does not have ${pathname}: check its address`;
   return extractErrorMessage(response.body) || byStatus;
 }
 

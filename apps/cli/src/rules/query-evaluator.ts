@@ -44,7 +44,9 @@ async function loadRules(flags: FlagValues, names: readonly string[]): Promise<L
   for (const name of names) query.append('rule_name[]', name);
   const path = `/api/v1/rules?${query}`;
   const { groups } = await callEvaluator<Rules>(flags, { path });
-  const listed = groups.flatMap(({ rules, ...group }) => rules.map((rule) => ({ group, rule })));
+  const all = groups.flatMap(({ rules, ...group }) => rules.map((rule) => ({ group, rule })));
+  // Older versions of Prometheus and vmalert ignore `rule_name[]`.
+  const listed = all.filter(({ rule }) => names.length === 0 || names.includes(rule.name));
   const missing = names.find((name) => !listed.some(({ rule }) => rule.name === name));
   if (missing !== undefined) throw new UsageError(`there is no rule named '${missing}'`);
   return listed;
@@ -71,7 +73,7 @@ function ruleTable(rules: readonly ListedRule[], width: number | undefined): str
       rule.name,
       group.name,
       getRuleState(rule) === 'unknown' ? '' : formatSeconds(rule.evaluationTime),
-      rule.lastError ?? rule.query,
+      rule.lastError || rule.query,
     ],
   );
   const header = ['STATE', 'RULE', 'GROUP', 'DURATION', 'ERROR OR EXPRESSION'];
