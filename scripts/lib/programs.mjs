@@ -91,7 +91,7 @@ export const PROGRAMS = [
     name: 'VictoriaMetrics',
     packages: ['victoria-metrics'],
     commands: ['victoria-metrics', 'vmagent', 'vmalert'],
-    usedBy: /^test\/processes[^]*(victoria-metrics'|'vmagent'|vmagent: )/,
+    usedBy: /^test\/processes[^]*(victoria-metrics'|'vmagent'|command: 'vmalert'|vmagent: )/,
     isForLongTests: true,
   },
   {

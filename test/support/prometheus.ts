@@ -4,6 +4,8 @@ import { TempDirectory } from './temp-directory';
 import { waitFor } from './wait-for';
 
 export interface PrometheusOptions {
+  /** Host:port to listen on. Default: a free port. */
+  address?: string;
   /** Host:port scraped every second. Default: none. */
   scrape?: string;
   /** Its section `scrape_configs`, instead of `scrape`. */
@@ -35,6 +37,7 @@ export class Prometheus {
 
   static async start(options: PrometheusOptions): Promise<Prometheus> {
     const {
+      address = `127.0.0.1:${await freePort()}`,
       scrape,
       scrapeConfigs = scrape === undefined ? [] : [{ job_name: 'test', static_configs: [{ targets: [scrape] }] }],
       rules,
@@ -60,7 +63,7 @@ export class Prometheus {
       `--rules.alert.resend-delay=${resendDelay}`,
       ...flags,
     ];
-    const prometheus = new Prometheus(`127.0.0.1:${await freePort()}`, args, directory, config);
+    const prometheus = new Prometheus(address, args, directory, config);
     await prometheus.startProcess();
     return prometheus;
   }

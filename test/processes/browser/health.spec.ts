@@ -89,12 +89,12 @@ describe('the health checks in the web UI', () => {
       expect(await page.getByRole('alert').count()).toBe(0);
 
       await exporter.stop();
-      await banner(page, 'Alerts may be missing. 1 target is down.').waitFor();
+      await banner(page, 'Alerts may be missing. All targets of job node are down.').waitFor();
     } finally {
       sender.abort();
       await sending;
     }
-    await banner(page, '1 target is down, and prometheus-us has stopped sending.').waitFor();
+    await banner(page, 'All targets of job node are down, and prometheus-us has stopped sending.').waitFor();
     tocsin.writeConfig(CONFIG.replace('receiver: db-oncall', 'receiver: db-on-call'));
     await tocsin.reload();
     await banner(page, 'The last reload failed. alertmanager.yml has an error in line 6.').waitFor();

@@ -19,8 +19,8 @@ export function Navigation({ current, onHelp }: { current: string; onHelp: () =>
   const { alerts, groups, failedNotifications, evaluator, problems: failedChecks } = useLive();
   const active = listActiveAlerts({ alerts, groups });
   const critical = useMemo(() => countIf(active, ({ labels }) => isUrgent(labels)), [active]);
-  const failingRules = useMemo(() => countFailingRules(alerts), [alerts]);
-  const { targetsDown = 0 } = evaluator;
+  const { targetsDown = 0, rulesFailing = 0, hasMetrics = true } = evaluator;
+  const failingRules = useMemo(() => countFailingRules(alerts), [alerts]) + rulesFailing;
   const statusProblems = countIf(failedChecks, ({ check }) =>
     ['configuration', 'senders', 'cluster', 'processes'].includes(check),
   );
@@ -39,6 +39,7 @@ export function Navigation({ current, onHelp }: { current: string; onHelp: () =>
   const highlighted = current === 'explain' ? 'history' : current;
   // A failing rule is reported by an alert, so it can be counted even without an evaluator's URL.
   const hiddenPaths = HIDDEN_PATHS.filter((path) => path !== 'rules' || failingRules === 0);
+  if (!hasMetrics) hiddenPaths.push('targets', 'query');
   const renderLink = ({ path, title, menu }: PageEntry) =>
     menu &&
     !hiddenPaths.includes(path) && (

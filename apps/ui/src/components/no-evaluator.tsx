@@ -8,8 +8,8 @@ import { EmptyState } from './states';
  */
 export function NoEvaluator({ title, purpose }: { title?: string; purpose: string }) {
   const message = (
-    <EmptyState title="No evaluator configured">
-      Set <code>--evaluator.url</code> on the notifier to {purpose}.
+    <EmptyState title="Not connected to Prometheus or a Tocsin evaluator">
+      To {purpose}, set the notifier’s <code>--evaluator.url</code> to the URL of either one.
     </EmptyState>
   );
   if (title === undefined) return message;

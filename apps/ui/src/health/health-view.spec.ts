@@ -11,8 +11,9 @@ describe('describeBlindSpots', () => {
   it.each([
     [[], ''],
     [[aProblem('configuration', 'The last reload failed')], ''],
-    [[targets], '2 targets are down.'],
-    [[targets, sender], '2 targets are down, and eu has stopped sending.'],
+    [[targets], ''],
+    [[{ ...targets, downJobs: ['db', 'node'] }], 'All targets of 2 jobs are down.'],
+    [[{ ...targets, downJobs: ['db'] }, sender], 'All targets of job db are down, and eu has stopped sending.'],
     [[sender, sender, sender], '3 senders have stopped sending.'],
   ])('describes problem list %#', (problems, text) => {
     expect(describeBlindSpots(problems)).toBe(text);

@@ -23,16 +23,16 @@ export const CHECKS: Readonly<Record<CheckName, { title: string; href: string; l
 };
 
 /**
- * Returns a sentence about the targets that are down and the senders that are silent, such as `2 targets are down, and
- * prometheus-us has stopped sending.` Returns '' if there are none.
+ * Returns a sentence about the jobs that are down and the senders that are silent, such as `All targets of job node are
+ * down, and prometheus-us has stopped sending.` Returns '' if there are none. Single targets are left to their badge,
+ * because a large fleet always has one that is down.
  */
 export function describeBlindSpots(problems: readonly HealthProblem[]): string {
-  const listTitles = (name: CheckName) => problems.filter(({ check }) => check === name).map(({ title }) => title);
-  const senders = listTitles('senders');
-  const clauses = [
-    ...listTitles('targets'),
-    ...(senders.length > 1 ? [`${senders.length} senders have stopped sending`] : senders),
-  ];
+  const jobs = problems.flatMap(({ downJobs = [] }) => downJobs);
+  const senders = problems.filter(({ check }) => check === 'senders').map(({ title }) => title);
+  const clauses = senders.length > 1 ? [`${senders.length} senders have stopped sending`] : senders;
+  const whichJobs = jobs.length === 1 ? `job ${jobs[0]}` : `${jobs.length} jobs`;
+  if (jobs.length > 0) clauses.unshift(`All targets of ${whichJobs} are down`);
   return clauses.length === 0 ? '' : `${clauses.join(', and ')}.`;
 }
 

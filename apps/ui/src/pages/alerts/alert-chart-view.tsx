@@ -12,14 +12,8 @@ import { useNewestEvents, useTimeline } from '../../timeline/use-timeline';
 import { buildAlertChart, chooseAxisTicks, type ChartRow, listSilencedSpans } from './alert-chart';
 import classes from './alert-chart.module.css';
 import { listSilencesDuring } from './firing-periods';
-import {
-  mayProblemGoOn,
-  type ShownAlert,
-  useAlertEnd,
-  useAlertingRule,
-  useEndReason,
-  useFiringPeriods,
-} from './use-alert-history';
+import { useAlertingRule } from './alerting-rule.client';
+import { mayProblemGoOn, type ShownAlert, useAlertEnd, useEndReason, useFiringPeriods } from './use-alert-history';
 
 const REFRESH_MS = 5_000;
 const MAX_TICKS = 5;

@@ -26,7 +26,8 @@ import { useStoryEvents } from '../../timeline/use-timeline';
 import { AlertDetails } from './alert-details';
 import classes from './alert-panel.module.css';
 import { type FiringPeriod, listSilencesDuring } from './firing-periods';
-import { type ShownAlert, useAlertEnd, useAlertingRule, useEndedAlert, useFiringPeriods } from './use-alert-history';
+import { useAlertingRule } from './alerting-rule.client';
+import { type ShownAlert, useAlertEnd, useEndedAlert, useFiringPeriods } from './use-alert-history';
 
 const AlertChart = lazy(async () => ({ default: (await import('./alert-chart-view')).AlertChart }));
 const AlertStory = lazy(() => import('../../timeline/alert-story'));

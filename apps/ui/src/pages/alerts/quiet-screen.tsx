@@ -1,5 +1,6 @@
 import { type CheckStatus, isFailing } from '@tocsin/api/health';
 import type { Alert } from '@tocsin/api/live-events';
+import { isWaitingForSender } from '@tocsin/api/prometheus-setup';
 import type { History, HistoryRow } from '@tocsin/api/timeline';
 import { unique } from '@tocsin/common/collections';
 import { descending } from '@tocsin/common/order';
@@ -21,6 +22,7 @@ import { useHealth } from '../../health/use-health';
 import { useLive } from '../../live/use-live';
 import { IS_SHADOW, useShadowReport } from '../../shadow/shadow.client';
 import { Age, TimeFromNow } from '../../time/times';
+import { ConnectPrometheus } from './connect-prometheus';
 import { FirstSteps } from './first-steps';
 import { QuietPanel } from './quiet-panel';
 import classes from './quiet-screen.module.css';
@@ -100,6 +102,7 @@ export default function QuietScreen({ heartbeats }: { heartbeats: readonly Alert
         </Card>
       )}
       {MODE === 'quickstart' && <FirstSteps />}
+      {isWaitingForSender(health) && <ConnectPrometheus />}
       <SendersCard senders={senders} />
       {ended.length > 0 && <RecentlyEnded rows={ended.slice(0, MAX_RECENT)} />}
     </Screen>

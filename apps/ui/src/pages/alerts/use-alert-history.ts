@@ -1,10 +1,7 @@
 import { useQuery } from '@tanstack/react-query';
 import type { Alert } from '@tocsin/api/live-events';
-import type { AlertingRule, Rules } from '@tocsin/api/rules';
 import { type EndedAlert, isInferredEnd, type ReceivedDetail, type TimelinePage } from '@tocsin/api/timeline';
-import { readAlertName } from '@tocsin/labels/label-set';
 import { request } from '../../api/request.client';
-import { extractExpression } from '../../components/links';
 import { useExplanation } from '../../explain/explain-alert';
 import { getNoDataReason } from '../../live/alert-properties';
 import { useNewestEvents } from '../../timeline/use-timeline';
@@ -86,27 +83,4 @@ export function useFiringPeriods(fingerprint: string, isResolved: boolean) {
     },
     staleTime: 60_000,
   });
-}
-
-/**
- * Returns the evaluator's rule that produced the alert, or undefined while loading. Returns null if there is no such
- * rule, for example because another Prometheus sent the alert.
- */
-export function useAlertingRule({ labels, generatorURL = '' }: Alert): AlertingRule | null | undefined {
-  const name = readAlertName(labels);
-  const expr = extractExpression(generatorURL);
-  const { data, isLoading } = useQuery({
-    // The key includes the expression, because the rule may have changed since it was cached for an earlier alert.
-    queryKey: ['rules', 'named', name, expr],
-    queryFn: async ({ signal }) => {
-      const params = new URLSearchParams({ type: 'alert', exclude_alerts: 'true', 'rule_name[]': name });
-      const result = await request<{ data: Rules } | null>(`tocsin/v1/rules?${params}`, { signal });
-      const rules = result?.data.groups.flatMap((group) => group.rules) ?? [];
-      return rules.filter((rule) => rule.type === 'alerting');
-    },
-    enabled: expr !== '',
-    staleTime: Infinity,
-  });
-  if (isLoading) return undefined;
-  return data?.find(({ query }) => query === expr) ?? null;
 }

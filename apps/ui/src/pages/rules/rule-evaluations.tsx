@@ -1,18 +1,26 @@
 import type { RuleEvaluation, RuleEvaluations } from '@tocsin/api/rules';
 import { useApi } from '../../api/request.client';
-import { Loading } from '../../components/states';
+import { PanelSection } from '../../components/screen';
 import { useClockFormat } from '../../time/times';
 import { formatSeconds } from './rules';
 import classes from './rules.module.css';
 
 const REFRESH_MS = 5_000;
 
-/** Charts the result size and duration of a rule's recent evaluations, oldest first. */
+/** Charts the result size and duration of a rule's recent evaluations, oldest first. Only Tocsin's evaluator has them. */
 export function Evaluations({ groupId, ruleId }: { groupId: string; ruleId: string }) {
   const path = `tocsin/v1/rules/${encodeURIComponent(groupId)}/${encodeURIComponent(ruleId)}/evaluations`;
-  const { data: result, error } = useApi<{ data: RuleEvaluations }>(path, { refetchInterval: REFRESH_MS });
+  const { data: result, error } = useApi<{ data: RuleEvaluations } | null>(path, { refetchInterval: REFRESH_MS });
   const data = result?.data.evaluations.toReversed();
-  if (data === undefined) return error ? <p className="error">{error.message}</p> : <Loading />;
+  if (data === undefined && error === null) return null;
+  return (
+    <PanelSection title="Recent evaluations">
+      {data === undefined ? <p className="error">{error?.message}</p> : <Charts data={data} />}
+    </PanelSection>
+  );
+}
+
+function Charts({ data }: { data: readonly RuleEvaluation[] }) {
   if (data.length === 0) return <p className="small-print">Not evaluated yet.</p>;
   return (
     <div className={classes.charts}>

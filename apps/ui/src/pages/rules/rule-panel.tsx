@@ -1,5 +1,8 @@
+import { canProduce } from '@tocsin/api/alert-origin';
 import type { Labels } from '@tocsin/api/labels';
+import type { Alert } from '@tocsin/api/live-events';
 import type { AlertingRule } from '@tocsin/api/rules';
+import { filterEntries } from '@tocsin/common/records';
 import { readAlertName } from '@tocsin/labels/label-set';
 import { Fragment } from 'react';
 import { formatQueryAddress } from '../../browser/address';
@@ -32,16 +35,14 @@ interface Props {
 export function RulePanel({ entry, history, onBack }: Props) {
   const { rule, group, status } = entry;
   const alerting = rule.type === 'alerting' ? rule : null;
-  const { alerts: all, groups } = useShownState();
-  const alerts = all.filter(
-    ({ labels, generatorURL = '' }) =>
-      readAlertName(labels) === rule.name && extractExpression(generatorURL) === rule.query,
-  );
+  const { alerts: all, groups, evaluator } = useShownState();
+  const alerts = alerting?.state === 'firing' ? all.filter((alert) => isAlertOfRule(alert, alerting)) : [];
   const startMs = alerts.reduce((earliestMs, { startsAt }) => Math.min(earliestMs, startsAt), Infinity);
   const firing = alerts.length === 0 ? [] : [{ startMs, endMs: null }];
   const receivers = new Set(alerts.flatMap((alert) => alert.groups.flatMap((id) => groups.get(id)?.receiver ?? [])));
   const noData = describeNoData(rule);
-  const hasGraph = rule.datasourceType !== 'vlogs';
+  const isOnLogs = rule.datasourceType === 'vlogs';
+  const hasGraph = !isOnLogs && evaluator.hasMetrics !== false;
   return (
     <Panel title={rule.name} label="Rule" back={{ to: 'Rules', onBack }}>
       <p className="dimmed">
@@ -77,7 +78,7 @@ export function RulePanel({ entry, history, onBack }: Props) {
       {alerting !== null && hasGraph && status !== 'failing' && (
         <LazyConditionGraph expr={rule.query} alert={null} firing={firing} />
       )}
-      <PanelSection title={hasGraph ? 'Expression' : 'LogsQL expression'}>
+      <PanelSection title={isOnLogs ? 'LogsQL expression' : 'Expression'}>
         <pre className="code-block">{rule.query}</pre>
       </PanelSection>
       <PanelSection title="Details">
@@ -106,16 +107,22 @@ export function RulePanel({ entry, history, onBack }: Props) {
           )}
         </Facts>
       </PanelSection>
-      <PanelSection title="Recent evaluations">
-        <Evaluations groupId={group.id} ruleId={rule.id} />
-      </PanelSection>
+      <Evaluations groupId={group.id} ruleId={rule.id} />
       <FoldedLabels title="Labels" labels={rule.labels} />
       <FoldedLabels title="Annotations" labels={alerting?.annotations ?? {}} />
     </Panel>
   );
 }
 
-function AlertLinks({ rule: { name, state, annotations } }: { rule: AlertingRule }) {
+function isAlertOfRule({ labels, generatorURL = '' }: Alert, rule: AlertingRule): boolean {
+  if (readAlertName(labels) !== rule.name) return false;
+  return extractExpression(generatorURL) === rule.query && canProduce(rule, labels);
+}
+
+function AlertLinks({ rule }: { rule: AlertingRule }) {
+  const { name, state, annotations, labels, sentLabels = labels } = rule;
+  // These labels tell the rule from others with its name.
+  const fixed = filterEntries(labels, (label, value) => !value.includes('{{') && sentLabels[label] === value);
   const isFiring = state === 'firing';
   const runbook = getLabel(annotations, 'runbook_url');
   const runbookUrl = runbook.includes('{{') ? null : toSafeUrl(runbook);
@@ -123,7 +130,7 @@ function AlertLinks({ rule: { name, state, annotations } }: { rule: AlertingRule
     <>
       <LinkButton
         leftSection={<BellIcon />}
-        href={formatFilterAddress(isFiring ? 'alerts' : 'explain', { alertname: name })}
+        href={formatFilterAddress(isFiring ? 'alerts' : 'explain', { alertname: name, ...fixed })}
       >
         {isFiring ? 'Show alerts' : 'Why is it not firing?'}
       </LinkButton>

@@ -11,6 +11,7 @@ import { NoEvaluator } from '../../components/no-evaluator';
 import { Screen } from '../../components/screen';
 import { EmptyState, MissingRowWarning, NotLoaded, StaleDataWarning } from '../../components/states';
 import { formatLargeCount, toOptions } from '../../components/texts';
+import { useLive } from '../../live/use-live';
 import { TimeFromNow } from '../../time/times';
 import { useFiringHistory } from './firing-history.client';
 import { RuleList } from './rule-list';
@@ -129,6 +130,7 @@ function DatasourceWarnings({ warnings, onSelect }: DatasourceWarningsProps) {
 }
 
 function FailingRules({ entries, onSelect }: { entries: readonly RuleEntry[]; onSelect: (entry: RuleEntry) => void }) {
+  const { hasMetrics = true } = useLive().evaluator;
   return (
     <Card>
       <LimitedList label="Problems" entries={entries} limit={4}>
@@ -143,7 +145,7 @@ function FailingRules({ entries, onSelect }: { entries: readonly RuleEntry[]; on
               detail={`Its evaluation fails: ${lastError}`}
               onSelect={() => onSelect(entry)}
             >
-              {datasourceType !== 'vlogs' && (
+              {hasMetrics && datasourceType !== 'vlogs' && (
                 <LinkButton className="for-desktop" size="xs" href={formatQueryAddress(query)}>
                   Open query
                 </LinkButton>

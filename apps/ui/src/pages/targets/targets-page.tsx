@@ -84,7 +84,7 @@ export default function TargetsPage() {
           <EmptyState title={data.length === 0 ? 'Nothing is scraped' : 'No targets match'}>
             {data.length === 0 && (
               <>
-                Add <code>scrape_configs</code> to the evaluator’s configuration file.
+                Add <code>scrape_configs</code> to <code>prometheus.yml</code>.
               </>
             )}
           </EmptyState>
