@@ -1,8 +1,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
+import { freePort } from '@tocsin/common/testing/free-port';
+import PostalMime from 'postal-mime';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Reader, ROOT, startsServer } from '../../support/documentation/reader';
 import { parseSteps, type Step } from '../../support/documentation/steps';
 import { startSurroundings, type Surroundings } from '../../support/documentation/surroundings';
+import { RunningProcess } from '../../support/process';
 import { LOCK_LIMIT_MS, lockQuickStart } from '../../support/quick-start-lock';
 import { Started } from '../../support/started';
 import { waitFor } from '../../support/wait-for';
@@ -21,6 +24,9 @@ const NOT_RUN: Readonly<Record<string, RegExp>> = {
 
 /** `packages.spec.ts` runs its commands. */
 const NEEDS_PACKAGES = 'docs/install.md';
+
+/** Its reader has a Prometheus to reconfigure. */
+const NEEDS_PROMETHEUS = 'docs/prometheus.md';
 
 /** One reader follows these in this order, and never deletes a file or a state directory. */
 const TUTORIALS = ['README.md', 'docs/quick-start.md', 'docs/first-alert.md'];
@@ -57,9 +63,8 @@ const NEEDS_PROGRAM = 'docs/webhooks.md';
 
 const otherPages = ['docs/', 'docs/reference/', 'docs/reference/receivers/']
   .flatMap((directory) => readdirSync(ROOT + directory).map((name) => directory + name))
-  .filter(
-    (page) => page.endsWith('.md') && page !== NEEDS_PACKAGES && page !== NEEDS_PROGRAM && !TUTORIALS.includes(page),
-  );
+  .filter((page) => page.endsWith('.md'))
+  .filter((page) => ![NEEDS_PACKAGES, NEEDS_PROGRAM, NEEDS_PROMETHEUS, ...TUTORIALS].includes(page));
 
 const canRun = (command: string) => !Object.values(NOT_RUN).some((pattern) => pattern.test(command));
 
@@ -92,6 +97,42 @@ describe('the commands of the documentation', () => {
     await waitFor('the resolved email', () => subjects().some((text) => text.includes('[Resolved]')));
     expect(subjects()[0]).toMatch(/^\[(?:Critical|Warning)\] DiskFull/);
     expect(subjects().filter((text) => !text.includes('DiskFull'))).toEqual([]);
+  });
+
+  it(`lead from a running Prometheus to an email in ${NEEDS_PROMETHEUS}`, async () => {
+    const own = new Started();
+    onTestFinished(() => own.stopAll());
+    const address = `127.0.0.1:${await freePort()}`;
+    const newReader = await own.add(
+      Reader.create([
+        ['localhost:9090', address],
+        ['sudo systemctl reload prometheus', 'kill -HUP "$(cat ~/prometheus.pid)"'],
+        ...surroundings.standIns,
+      ]),
+    );
+    const { home } = newReader;
+    const args = [
+      `--config.file=${home.write('tocsin/prometheus.yml', 'global: { external_labels: { cluster: eu } }\n')}`,
+      `--web.listen-address=${address}`,
+      // Prometheus drops the alert if it fires before the new Alertmanager has been discovered.
+      '--rules.alert.resend-delay=1s',
+    ];
+    const prometheus = await own.add(RunningProcess.spawn({ command: 'prometheus', args, cwd: home.path }));
+    home.write('prometheus.pid', String(prometheus.pid));
+    await waitFor('Prometheus', () => prometheus.output.includes('Server is ready'));
+
+    const waitForEmail = (index: number) =>
+      waitFor('an email', () => surroundings.emails.filter((email) => email.includes('HelloTocsin'))[index]);
+    for (const step of parseSteps(readFileSync(ROOT + NEEDS_PROMETHEUS, 'utf8'))) {
+      // The reader resolves the alert only after getting its email.
+      if (step.kind === 'command' && step.text.startsWith('sed ')) await waitForEmail(0);
+      await newReader.follow(step);
+    }
+
+    const { subject, html } = await PostalMime.parse(await waitForEmail(0));
+    expect(subject).toContain('[FIRING:1] HelloTocsin');
+    expect(html).toContain('Prometheus is connected to Tocsin');
+    expect((await PostalMime.parse(await waitForEmail(1))).subject).toContain('[RESOLVED] HelloTocsin');
   });
 
   it.each(otherPages.filter((page) => stepsToRun(page).length > 0))('work in %s', async (page) => {
