@@ -72,7 +72,10 @@ async function openAlert(cluster: string) {
 
 /** Selects the rule that shares its name with the firing one, and returns its panel. */
 async function openCriticalRule(page: Page) {
-  await page.getByRole('navigation').getByRole('link', { name: /^Rules/ }).click();
+  await page
+    .getByRole('navigation')
+    .getByRole('link', { name: /^Rules/ })
+    .click();
   await page.getByText('Above 95', { exact: true }).locator('..').getByRole('button').click();
   const panel = page.getByRole('region', { name: 'Rule', exact: true });
   await panel.getByText('last_over_time(disk_percent[1h]) > 95').waitFor();

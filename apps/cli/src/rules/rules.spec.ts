@@ -55,7 +55,8 @@ describe('tocsin rules', () => {
   it('evaluations shows the last evaluations of rules', async () => {
     const named = (name: string) => `GET /api/v1/rules?exclude_alerts=true&rule_name%5B%5D=${name}`;
     evaluator.responses = {
-      [named('Down')]: success({ groups: [{ ...group, rules: rules.slice(2) }] }),
+      // Like Prometheus 2.42, this server also returns rules with other names.
+      [named('Down&rule_name%5B%5D=job%3Aup')]: success({ groups: [{ ...group, rules }] }),
       [named('None')]: success({ groups: [] }),
       'GET /api/tocsin/v1/rules/g/c/evaluations': success({ evaluations: [] }),
       'GET /api/tocsin/v1/rules/g/d/evaluations': success({
@@ -65,7 +66,7 @@ describe('tocsin rules', () => {
         ],
       }),
     };
-    const { out } = await evaluator.tocsin('rules', 'evaluations', 'Down');
+    const { out } = await evaluator.tocsin('rules', 'evaluations', 'Down', 'job:up');
     expect(out.split('\n')).toEqual([
       'job:up, group web of web.yml, every 1m30s',
       '  c > 0',
