@@ -56,6 +56,11 @@ async function loadTemplateData(flags: FlagValues, usesAmtoolSample: boolean): P
     const { amtoolSample, typicalSample } = await import('@tocsin/notifier/receivers/templates/examples');
     return usesAmtoolSample ? amtoolSample(machineClock.nowMs()) : typicalSample();
   }
+  return readTemplateData(file);
+}
+
+/** Reads a file in the format of a webhook's body. Throws a `UsageError` if it is unreadable or invalid. */
+export async function readTemplateData(file: string): Promise<TemplateData> {
   const { parseTemplateData } = await import('@tocsin/notifier/insights/explain/templates/template-data.schema');
   const json = await readTextFile(file).catch((error: unknown) => {
     throw new UsageError(`${file}: ${describeFileError(error)}`);
