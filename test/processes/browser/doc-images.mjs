@@ -1,7 +1,10 @@
 // `node test/processes/browser/doc-images.mjs [NAMES]`: takes the pictures of docs/images/ from `tocsin demo`, after `npm run build`.
+// The email comes from `tocsin template preview`.
 // Needs Chromium. They look best with the font Inter (Debian: fonts-inter).
-import { spawn } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { execFileSync, spawn } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { chromium } from 'playwright-core';
 
@@ -88,6 +91,11 @@ async function takeImage(browser, url, { name, width = 1280, height, scale = 1, 
   await page.waitForTimeout(3_000);
   await page.getByText('Loading …').first().waitFor({ state: 'detached' });
   await page.evaluate(hideDemoDirectory);
+  await saveImage(page, name, { width, height, scale });
+}
+
+/** Saves the top left of a browser tab, and closes the tab. */
+async function saveImage(page, name, { width, height, scale }) {
   const devTools = await page.context().newCDPSession(page);
   const clip = { x: 0, y: 0, width, height, scale };
   const { data } = await devTools.send('Page.captureScreenshot', { format: 'webp', quality: QUALITY, clip });
@@ -95,12 +103,44 @@ async function takeImage(browser, url, { name, width = 1280, height, scale = 1, 
   await page.close();
 }
 
-const url = await startDemo();
+/** Returns the HTML of the email that pages the person on call. */
+function previewEmail() {
+  const cwd = mkdtempSync(join(tmpdir(), 'tocsin-image-'));
+  const global = { smtp_smarthost: 'smtp.example.org:587', smtp_from: 'tocsin@example.org' };
+  const config = { global, route: { receiver: 'db' }, receivers: [{ name: 'db' }] };
+  const onCall = {
+    people: { alice: { contacts: [{ email: 'alice@example.org' }] } },
+    schedules: { db: { rotations: [{ people: ['alice'], start: '2026-01-05 09:00' }] } },
+  };
+  try {
+    writeFileSync(join(cwd, 'alertmanager.yml'), JSON.stringify(config));
+    writeFileSync(join(cwd, 'oncall.yml'), JSON.stringify(onCall));
+    execFileSync(PROGRAM, ['template', 'preview', 'alice', '--oncall.file=oncall.yml'], { cwd });
+    return readFileSync(join(cwd, 'preview-alice-email-0.html'), 'utf8').trim();
+  } finally {
+    rmSync(cwd, { recursive: true });
+  }
+}
+
+async function takeEmailImage(browser) {
+  const page = await browser.newPage({ colorScheme: 'light', viewport: { width: PHONE.width, height: PHONE.height } });
+  await page.setContent(previewEmail());
+  // The margin sets the email apart from a white background.
+  const content = '.card { font-family: Inter, Arial, sans-serif !important } body { padding: 10px }';
+  await page.addStyleTag({ content });
+  const { height } = await page.locator('body').boundingBox();
+  await saveImage(page, 'email', { ...PHONE, height: Math.ceil(height) });
+}
+
 const executablePath = process.env.TOCSIN_TEST_CHROMIUM ?? '/usr/bin/chromium';
 const browser = await chromium.launch({ executablePath, args: ['--disable-gpu'] });
 const names = process.argv.slice(2);
-for (const image of await pageImages(url)) {
-  if (names.length === 0 || names.includes(image.name)) await takeImage(browser, url, image);
+if (names.length === 0 || names.includes('email')) await takeEmailImage(browser);
+if (names.length === 0 || names.some((name) => name !== 'email')) {
+  const url = await startDemo();
+  for (const image of await pageImages(url)) {
+    if (names.length === 0 || names.includes(image.name)) await takeImage(browser, url, image);
+  }
 }
 await browser.close();
 process.exit();
