@@ -41,6 +41,11 @@ describe('tocsin check config', () => {
 
   it.each([
     ['handlebars', '{"text": "{{commonAnnotations.summary}}" }', /breaks this JSON.*the json helper/],
+    ['handlebars', '{"text": "{{#unless firing}}{{commonLabels.job}}{{/unless}}" }', /breaks this JSON/],
+    ['handlebars', '[{{#each firing}}{{json name}}{{/each}}]', /invalid JSON/],
+    ['handlebars', '{"key": "{{groupKey}}" }', /invalid JSON/],
+    ['handlebars', '{"text": {{json title}}}', /put a space/],
+    ['go', '{{alerts.length}}', /looks like Handlebars/],
     ['handlebars', '{{> body}}', /breaks this JSON/],
     ['handlebars', { tags: '[{{#each alerts}}"{{labels.disk}}",{{/each}}]' }, /breaks this JSON/],
     ['handlebars', '[{{#each alerts}}{{json name}}{{/each}}]', /invalid JSON/],

@@ -1,6 +1,6 @@
 import { unique } from '@tocsin/common/collections';
 import type { Labels } from '@tocsin/labels/label-set';
-import { createGroupWith, HOSTILE_TEXT } from '../receivers/templates/examples';
+import { createGroupsWith, HOSTILE_TEXT } from '../receivers/templates/examples';
 import { readJsonValue, readYaml } from '../receivers/templates/render-value';
 import type { NotifierConfig } from './notifier-config';
 
@@ -18,6 +18,8 @@ const NAME = /(?:labels|annotations)(?:\.(\w+)|(?:\.\[| ")([\w.-]+))/gi;
 const USUAL_NAMES = ['alertname', 'instance', 'summary', 'description'];
 const MAX_NAMES = 200;
 
+const JSON_START = /^\s*[[{][\s[{]*"/;
+
 /** A value that is valid JSON with and without quotes. */
 const HARMLESS_TEXT = '1';
 
@@ -33,19 +35,22 @@ export function findJsonProblem(
   const { read, fix } = LANGUAGES[language];
   const names = listUsedNames([source, ...templateFiles.map(({ text }) => text)]);
   const fill = (text: string): Labels => Object.fromEntries(names.map((name) => [name, text]));
-  const render = (labels: Labels, annotations: Labels): string => {
-    const rendered = templates[language].of(createGroupWith(labels, annotations)).text(source);
-    return rendered.ok ? rendered.text : '';
-  };
-  const isBroken = (text: string): boolean => text !== '' && typeof read(text) === 'string';
+  const render = (labels: Labels, annotations: Labels): string[] =>
+    createGroupsWith(labels, annotations).flatMap((group) => {
+      const rendered = templates[language].of(group).text(source);
+      return rendered.ok && JSON_START.test(rendered.text) ? [rendered.text] : [];
+    });
+  const isBroken = (text: string): boolean => typeof read(text) === 'string';
 
   const harmless = render(fill(HARMLESS_TEXT), fill(HARMLESS_TEXT));
-  if (!/^\s*[[{][\s[{]*"/.test(harmless)) return null;
+  if (harmless.length === 0) return null;
   const advice = `would be sent as one string; insert each text with ${fix}`;
-  if (isBroken(harmless)) return `this template writes invalid JSON, which ${advice}, and check the commas`;
+  if (harmless.some(isBroken)) return `this template writes invalid JSON, which ${advice}, and check the commas`;
   // The second sample takes the branches for critical alerts.
   const hostile = fill(HOSTILE_TEXT);
-  const breaks = [hostile, { ...hostile, severity: 'critical' }].some((labels) => isBroken(render(labels, hostile)));
+  const breaks = [hostile, { ...hostile, severity: 'critical' }].some((labels) =>
+    render(labels, hostile).some(isBroken),
+  );
   return breaks ? `a quote or line break in an alert breaks this JSON, which ${advice}` : null;
 }
 

@@ -102,12 +102,16 @@ interface TypicalGroup {
 /** A text that breaks JSON, HTML, and Markdown unless it is escaped. */
 export const HOSTILE_TEXT = '"orders" is <b>down</b> & *full*\nC:\\data';
 
-/** Returns a group of a firing and a resolved alert, both with these labels and annotations on top of the typical ones. */
-export function createGroupWith(labels: Labels, annotations: Labels): NotificationFacts {
+/** Returns a firing and a resolved group, whose alerts have these labels and annotations on top of the typical ones. */
+export function createGroupsWith(labels: Labels, annotations: Labels): NotificationFacts[] {
   const own = { labels: { ...LABELS, ...labels }, annotations: { ...ANNOTATIONS, ...annotations } };
-  const alerts = [alert(own), alert({ ...own, ...resolved })];
-  const notification = createSampleNotification({ alerts, groupLabels: own.labels });
-  return new NotificationFacts(notification, 'receiver', 'https://example.com');
+  const [firing, ended] = [alert(own), alert({ ...own, ...resolved })];
+  const group = { groupLabels: own.labels, groupKey: '{}:{alertname="TemplateCheck"}' };
+  // It takes two alerts of a kind to show that a list lacks its commas.
+  return [
+    createSampleNotification({ ...group, alerts: [firing, firing, ended] }),
+    createSampleNotification({ ...group, alerts: [ended, ended], reason: 'all alerts resolved' }),
+  ].map((notification) => new NotificationFacts(notification, 'receiver', 'https://example.com'));
 }
 
 const START_MS = Date.UTC(2026, 0, 1);

@@ -35,12 +35,18 @@ export function suggestFunctionFix(error: string): string {
 
 /** Matches a partial, a block, or a field of the data, which only Handlebars writes without a leading dot. */
 const HANDLEBARS_TAG =
-  /\{\{[~{]?\s*(?:[>#]|(?:\w+ )?(?:(?:common|group|route)(?:Labels|Annotations)|message\.|links\.|(?:status|title|receiver|alerts|firing|externalUrl)\s*\}\}))/;
+  /\{\{[~{]?\s*(?:[>#]|(?:\w+ )?(?:(?:common|group|route)(?:Labels|Annotations)|(?:message|links|alerts|firing|resolved)\.|(?:status|title|receiver|alerts|firing|externalUrl)\s*\}\}))/;
+
+/** Matches a tag at the end of a JSON object, which Handlebars takes for the end of `{{{ }}}`. */
+const TAG_BEFORE_BRACE = /(?<!\{)\{\{[^{}]+\}\}\}/;
 
 /** Returns a hint to append to the error of the template `source`, or '' if the fix isn't known. */
 export function suggestTemplateFix(error: string, source: string, language: 'go' | 'handlebars'): string {
   if (language === 'go' && HANDLEBARS_TAG.test(source)) {
     return '; this looks like Handlebars, so set template_language: handlebars on the receiver';
+  }
+  if (language === 'handlebars' && error.includes('not closed') && TAG_BEFORE_BRACE.test(source)) {
+    return '; put a space between the }} of a tag and the } that follows it';
   }
   const [, partial] = /partial (\S+) could not be found/.exec(error) ?? [];
   if (partial === undefined) return suggestFunctionFix(error);
