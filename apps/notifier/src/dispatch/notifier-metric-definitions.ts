@@ -134,9 +134,11 @@ export const notifierMetrics = {
     'tocsin_email_recipients_rejected_total',
     'Recipients that did not get an email that the mail server accepted for others.',
   ),
-  fallbackMessages: counter('tocsin_fallback_messages_total', 'Fallback messages sent because a template failed.', [
-    'integration',
-  ]),
+  fallbackMessages: counter(
+    'tocsin_fallback_messages_total',
+    'Fallback messages sent because a template failed or its result was rejected.',
+    ['integration'],
+  ),
   failedStored: gauge('tocsin_failed_notifications', 'Failed notifications that can be retried or dismissed.'),
   unfinishedRetries: counter(
     'tocsin_poison_members_total',

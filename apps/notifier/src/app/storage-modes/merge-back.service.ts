@@ -7,7 +7,7 @@ import { readFlushId } from '../../dispatch/groups';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
 import { batchWrites, MAX_BATCH_WRITES, planWrites, createSettleWrite } from '../../storage/alerts/plan-writes';
 import { reopenAlerts } from '../../storage/alerts/reopen-alerts';
-import type { RecordChange } from '../../storage/notifications/notification-log';
+import { listDeferredArms, type RecordChange } from '../../storage/notifications/notification-log';
 import {
   type GroupRecords,
   isStillDue,
@@ -95,8 +95,9 @@ export class MergeBackService {
     for (let attempt = 0; left.length > 0 && attempt < MAX_ATTEMPTS; attempt++) {
       const { records } = await this.shared.records.load(left);
       const writes = left
-        .map((groupId) => ({ groupId, fence: null, changes: listChanges(groupId, records.get(groupId)), arms: [] }))
-        .filter(({ changes }) => changes.length > 0);
+        .map((groupId) => ({ groupId, changes: listChanges(groupId, records.get(groupId)) }))
+        .filter(({ changes }) => changes.length > 0)
+        .map(({ groupId, changes }) => ({ groupId, fence: null, changes, arms: listDeferredArms(groupId, changes) }));
       const results = await this.shared.records.write(writes);
       left = writes.filter((_, index) => results[index] === 'conflict').map(({ groupId }) => groupId);
       written.push(...writes.filter((_, index) => results[index] === 'written').map(({ groupId }) => groupId));

@@ -6,6 +6,7 @@ import type { Acknowledgement } from '../../on-call/acknowledgements/acknowledge
 import { settle } from '../../storage/alerts/alert-store.contract';
 import { reopenAlerts } from '../../storage/alerts/reopen-alerts';
 import { restoreLifetime } from '../../storage/alerts/restore-lifetime';
+import { aPendingNotification } from '../../storage/notifications/notification-log.contract';
 import { anAlert } from '../testing/an-alert';
 import { SUSPENDED_END_MS } from './local-state.store';
 import type { StatePorts } from './state-ports';
@@ -83,6 +84,29 @@ describe('MergeBackService', () => {
     await notifier.mergeBack(local, false);
     expect(expire).toHaveBeenCalledWith([{ groupId: 'h', expiresAtMs: nowMs + 15 * 60_000 }]);
   });
+
+  it.each(['g', 'h'])(
+    'continues the retries of an email to group %s that was deferred in outage mode',
+    async (groupId) => {
+      const { shared, notifier } = await open();
+      const local = await notifier.openLocalState();
+      const load = async ({ records }: StatePorts) =>
+        (await records.load([groupId])).records.get(groupId)!.get(INTEGRATION)!;
+      await notify(local.ports, groupId, nowMs + 1, 'firing');
+      const sent = await load(local.ports);
+      const deferred = {
+        notification: aPendingNotification(sent.sequence),
+        previous: null,
+        recipients: [],
+        retryAtMs: nowMs + 500,
+      };
+      const changes = [{ integration: INTEGRATION, expectedRevision: sent.revision, record: { ...sent, deferred } }];
+      await local.ports.records.write([{ groupId, fence: null, changes, arms: [] }]);
+      await notifier.mergeBack(local, false);
+      expect((await load(shared)).deferred).toEqual(deferred);
+      expect(await shared.deliveryQueue.dueTimes(INTEGRATION, [groupId])).toEqual([deferred.retryAtMs]);
+    },
+  );
 
   it('writes nothing if nothing changed', async () => {
     const { shared, notifier } = await open();

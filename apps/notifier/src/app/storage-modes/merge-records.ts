@@ -44,14 +44,18 @@ export function mergeRecords(
   // entry in Redis is corrupt, `stored` is really this notifier's in-memory copy.
   const isOwn = lastNotified.atMs === local.lastNotified?.atMs && lastNotified.atMs > lastKnownMs;
   if (lastNotified === stored.lastNotified && !isOwn) return null;
-  if (stored.revision === NO_RECORD.revision) return { ...withoutPending(local), revision: NO_RECORD.revision };
+  // No flush creates the retry of a deferred email again. If the email is outdated, the retry becomes the warning.
+  const retry = local.deferred && { deferred: local.deferred };
+  if (stored.revision === NO_RECORD.revision)
+    return { ...withoutPending(local), ...retry, revision: NO_RECORD.revision };
   const sequence = Math.max(stored.sequence, local.sequence);
   const isCurrent = stored.pending !== null && stored.pending.decidedAtMs > lastNotified.atMs;
-  if (!isCurrent) return { ...stored, sequence, lastNotified, pending: null };
+  if (!isCurrent) return { ...stored, ...retry, sequence, lastNotified, pending: null };
   // Keep the last delivered notification's sequence number below that of the pending notification. Otherwise, the
   // pending notification would count as the older of the two once it is delivered.
   return {
     ...stored,
+    ...retry,
     sequence,
     lastNotified: { ...lastNotified, sequence: Math.min(lastNotified.sequence, stored.pending.sequence - 1) },
   };

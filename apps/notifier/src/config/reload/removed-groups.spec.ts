@@ -121,6 +121,16 @@ describe('RemovedGroupsService', () => {
     expect(partitions).toEqual(['old', 'gone/webhook/0', 'gone/webhook/0/line']);
   });
 
+  it('makes a deferred email due and overdue, so that it is reported instead of retried', async () => {
+    const notification = { deadlineMs: 1e15 } as PendingNotification;
+    const deferred = { notification, previous: null, recipients: [], retryAtMs: 1e15 };
+    records = new Map([['default/email/0', { ...listNotifiedAlerts('a'), deferred }]]);
+    run();
+    await clock.advance(0);
+    expect(written()[0]?.deferred?.notification.deadlineMs).toBe(clock.nowMs());
+    expect(writes[0]?.arms).toMatchObject([{ partition: 'default/email/0', dueMs: clock.nowMs() }]);
+  });
+
   it('logs the groups whose receivers were notified of firing alerts, and adds them to the timeline', async () => {
     run();
     await clock.advance(0);

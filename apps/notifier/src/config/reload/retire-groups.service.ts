@@ -2,10 +2,11 @@ import { Injectable } from '@nestjs/common';
 import { chunk } from '@tocsin/common/collections';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
+import { expireDeferred } from '../../dispatch/delivery/deferred-email';
 import { toLinePartition } from '../../dispatch/delivery/phone-line.task';
 import type { GroupRef } from '../../dispatch/groups';
 import { DeliveryQueue, FlushQueue } from '../../storage/notifications/due-queues';
-import { NotificationLog, type RecordChange } from '../../storage/notifications/notification-log';
+import { listDeferredArms, NotificationLog, type RecordChange } from '../../storage/notifications/notification-log';
 import {
   type GroupRecords,
   nextSequence,
@@ -50,8 +51,9 @@ export class RetireGroupsService {
       const loaded = (await records.load(batch.map(({ id }) => id))).records;
       const nowMs = clock.nowMs();
       const writes = batch
-        .map(({ id }) => ({ groupId: id, fence: null, changes: retireRecords(loaded.get(id), nowMs), arms: [] }))
-        .filter(({ changes }) => changes.length > 0);
+        .map(({ id }) => ({ groupId: id, changes: retireRecords(loaded.get(id), nowMs) }))
+        .filter(({ changes }) => changes.length > 0)
+        .map(({ groupId, changes }) => ({ groupId, fence: null, changes, arms: listDeferredArms(groupId, changes) }));
       const results = await records.write(writes);
       const rejected = new Set(writes.filter((_, at) => results[at] !== 'written').map(({ groupId }) => groupId));
       await records.expire(
@@ -108,7 +110,7 @@ function retireRecords(records: GroupRecords | undefined, nowMs: number): Record
     if (record.pending === null && deferred === undefined && escalation === undefined) return [];
     const retired: NotificationRecord =
       escalation === undefined
-        ? { ...record, pending: null }
+        ? { ...record, pending: null, ...(deferred && { deferred: expireDeferred(deferred, nowMs) }) }
         : { ...record, sequence: nextSequence(record, nowMs), lastFailed: null };
     return [{ integration, expectedRevision: record.revision, record: retired }];
   });

@@ -1,8 +1,9 @@
 import { Injectable } from '@nestjs/common';
-import { Clock } from '@tocsin/common/time/clock';
+import { Clock, sleep } from '@tocsin/common/time/clock';
 import { UNFINISHED_REASON } from '../../receivers/templates/fallback-message';
 import { AlertStore } from '../../storage/alerts/alert-store';
 import { expandNotification } from '../../storage/notifications/alert-references';
+import { NotificationLog } from '../../storage/notifications/notification-log';
 import {
   type DeferredEmail,
   type NotificationRecord,
@@ -16,8 +17,11 @@ import { OutcomeRecorder } from './outcome-recorder.service';
 import { Jitter } from './schedule-retry.service';
 import { SendNotificationService } from './send-notification.service';
 
-/** The default time limit of a retry. It is short, because the group's next email waits for a retry in flight. */
+/** The default time limit of a retry. It is short, because a retry counts toward `max_in_flight`. */
 const RETRY_TIMEOUT_MS = 15_000;
+
+/** How often a retry in flight checks whether the group's next email is waiting for it. */
+const WATCH_INTERVAL_MS = 1_000;
 
 /**
  * Retries a delivered email for the recipients that the mail server deferred. The retries use the group's entry in the
@@ -28,6 +32,7 @@ const RETRY_TIMEOUT_MS = 15_000;
 export class DeferredEmailService {
   constructor(
     private readonly alertStore: AlertStore,
+    private readonly records: NotificationLog,
     private readonly builder: BuildNotificationService,
     private readonly sender: SendNotificationService,
     private readonly recorder: OutcomeRecorder,
@@ -47,13 +52,18 @@ export class DeferredEmailService {
 
     const delivery = { integration, groupId: claim.id, pending, previous };
     const beforeDelivery = { ...claimed, record: { ...record, lastNotified: previous } };
+    const watch = new AbortController();
     const notification = {
       ...builder.build(beforeDelivery, delivery, pending.alerts, clock.nowMs()),
       ...(record.lastNotified?.fallbackReason === UNFINISHED_REASON && { useFallback: true as const }),
       onlyTo: recipients.map(({ address }) => address),
+      superseded: watch.signal,
     };
     const timeoutMs = integration.limits.attemptTimeoutMs ?? RETRY_TIMEOUT_MS;
-    const outcome = await sender.send(claim.id, integration, pending, notification, timeoutMs);
+    void this.abortWhenSuperseded(claimed, watch);
+    const outcome = await sender
+      .send(claim.id, integration, pending, notification, timeoutMs)
+      .finally(() => watch.abort());
     const nowMs = clock.nowMs();
     // A failed retry must neither use up the rate limit of other emails, nor make the integration count as failing.
     if (outcome.kind === 'delivered') admitted.attempted(outcome, nowMs);
@@ -76,5 +86,15 @@ export class DeferredEmailService {
     const result = await this.recorder.tryWrite(claim, record, withoutDeferred(record), due);
     if (result !== 'written') return this.recorder.release(claim, claim.dueMs);
     this.report.recipientsMissed({ integration, groupId: claim.id, pending, previous }, recipients, nowMs);
+  }
+
+  /** Aborts `watch` once any notifier has queued a newer email. Ends when `watch` aborts, and never throws. */
+  private async abortWhenSuperseded({ claim }: ClaimedDelivery, watch: AbortController): Promise<void> {
+    for (;;) {
+      await sleep(this.clock, WATCH_INTERVAL_MS, watch.signal);
+      if (watch.signal.aborted) return;
+      const loaded = await this.records.load([claim.id]).catch(() => null);
+      if (loaded?.records.get(claim.id)?.get(claim.partition)?.pending) return watch.abort();
+    }
   }
 }

@@ -1,10 +1,11 @@
+import { once } from 'node:events';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { DeliveryLimits } from '../../storage/notifications/delivery';
 import type { Notification } from '../../storage/notifications/integration';
 import { NO_RECORD } from '../../storage/notifications/notification-record';
 import { decodeRecord, encodeRecord } from '../../storage/notifications/record-codec';
 import { countNotificationsByHour } from '../../storage/timeline/timeline-query';
-import { mayRetry } from './deferred-email';
+import { applyRetry, expireDeferred, mayRetry } from './deferred-email';
 import { BUSY, DeliveryFixture } from './testing/delivery-fixture';
 
 const MINUTE = 60_000;
@@ -77,7 +78,9 @@ describe('an email that misses a recipient', () => {
     await pass(3 * MINUTE);
     reply = '250';
     await pass(3 * MINUTE);
-    expect(inboxes.bob).toEqual(inboxes.alice.map((email) => ({ ...email, onlyTo: ['bob'] })));
+    expect(inboxes.bob).toEqual(
+      inboxes.alice.map((email) => ({ ...email, onlyTo: ['bob'], superseded: expect.any(AbortSignal) })),
+    );
     expect(listWarnings()).toEqual([]);
     expect((await loadRecord()).lastNotified).not.toHaveProperty('missedRecipients');
   });
@@ -112,6 +115,31 @@ describe('an email that misses a recipient', () => {
     expect(listReasons('bob')).toEqual(['all alerts resolved']);
     expect(fixture.times().at(-1)).toBe(MINUTE + 1_000);
     expect(listWarnings()).toEqual(['450']);
+  });
+
+  it('gives way to the next email if its retry hangs', async () => {
+    await begin('450', { ...RETRY_FOR_AN_HOUR, attemptTimeoutMs: 10 * MINUTE });
+    const { answer } = fixture;
+    fixture.answer = async (notification, signal) => {
+      if (notification.superseded === undefined) return answer(notification, signal);
+      await once(notification.superseded, 'abort');
+      return { kind: 'retryable', reason: 'contextCanceled', message: 'aborted' };
+    };
+    await pass(MINUTE);
+    await fixture.resolve('a');
+    await pass(2_000);
+    expect(listReasons('alice')).toEqual(['first notification', 'all alerts resolved']);
+    expect(listWarnings()).toEqual(['450']);
+  });
+
+  it('is not retried again if its route was removed during a retry', async () => {
+    await begin('450');
+    await pass(2_000);
+    const record = await loadRecord();
+    const retried = record.deferred!;
+    const nowMs = fixture.clock.nowMs();
+    const retired = { ...record, deferred: expireDeferred(retried, nowMs) };
+    expect(mayRetry(applyRetry(retired, retried, retried.recipients, nowMs, 0), nowMs)).toBe(false);
   });
 
   it('can be retried from its stored record, unless another notifier has sent a newer email', async () => {

@@ -42,10 +42,16 @@ export function mayRetry({ deferred, lastNotified, lastFailed }: NotificationRec
   return lastNotified?.sequence === sequence && nowMs < deadlineMs;
 }
 
+/** Returns the email with its deadline at `nowMs`, so that its next retry becomes the warning. */
+export function expireDeferred(deferred: DeferredEmail, nowMs: number): DeferredEmail {
+  return { ...deferred, notification: { ...deferred.notification, deadlineMs: nowMs }, retryAtMs: nowMs };
+}
+
 /** Returns the recipients that still don't have the email after a retry with this outcome. */
 export function listStillMissed({ recipients }: DeferredEmail, outcome: DeliveryOutcome): readonly MissedRecipient[] {
   if (outcome.missedRecipients !== undefined) return outcome.missedRecipients;
   if (outcome.kind === 'delivered') return [];
+  if (outcome.reason === 'contextCanceled') return recipients;
   // Even after a rejection, the fault may be this notifier's, and another can make the next retry.
   return recipients.map((recipient) => ({ ...recipient, error: outcome.message }));
 }
@@ -58,8 +64,9 @@ export function applyRetry(
   nowMs: number,
   jitter: number,
 ): NotificationRecord {
-  const { notification } = retried;
-  if (record.deferred?.notification.sequence !== notification.sequence) return record;
+  // A reload may have changed the deadline during the retry.
+  const notification = record.deferred?.notification;
+  if (notification?.sequence !== retried.notification.sequence) return record;
   const { lastNotified: last } = record;
   const lastNotified = last?.sequence === notification.sequence ? replaceDeferred(last, missed) : last;
   const recipients = missed.filter(({ isDeferred }) => isDeferred);

@@ -134,6 +134,8 @@ export interface Notification extends Pick<
   readonly useFallback?: true;
   /** Send the email only to these addresses, because the other recipients have it already. */
   readonly onlyTo?: readonly string[];
+  /** Aborts when a newer email is waiting for this retry, which should then end unless the server is receiving it. */
+  readonly superseded?: AbortSignal;
 }
 
 /**

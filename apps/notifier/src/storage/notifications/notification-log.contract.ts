@@ -420,7 +420,7 @@ function aRecord(sequence: number): NotificationRecord {
   return { ...NO_RECORD, sequence, escalation: { startMs: 1, step: null, pages: {}, pausedSinceMs: 2 } };
 }
 
-function aPendingNotification(sequence: number): PendingNotification {
+export function aPendingNotification(sequence: number): PendingNotification {
   return {
     sequence,
     reason: 'first notification',

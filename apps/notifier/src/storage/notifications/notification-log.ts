@@ -43,6 +43,13 @@ export interface RecordWrite {
   keepsExpiry?: true;
 }
 
+/** Returns the `arms` that schedule the retries of the deferred emails in these changes. */
+export function listDeferredArms(groupId: string, changes: readonly RecordChange[]): Arm[] {
+  return changes.flatMap(({ integration, record: { deferred } }): Arm[] =>
+    deferred ? [{ partition: integration, id: groupId, dueMs: deferred.retryAtMs, mode: 'earlier' }] : [],
+  );
+}
+
 /** A fencing token: the lease on a queue entry (`claim`) that a writer must still hold for its write to succeed. */
 export interface Fence {
   queue: 'groups' | 'deliveries';

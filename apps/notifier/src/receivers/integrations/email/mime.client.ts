@@ -25,6 +25,8 @@ export async function encodeEmail({ from, to, thread, headers, parts }: Rendered
   // Nodemailer would drop `To: Ops team`, which has no address. Alertmanager sends it, so encode it like a subject.
   class Message extends MimeNode {
     override encodeHeaderValue(key: string, value: MimeNodeHeader['value']): string {
+      // Nodemailer would encode ASCII that has quotes, such as the JSON that mail services read from their own headers.
+      if (typeof value === 'string' && /^[ -~]*$/.test(value) && value.includes('"')) return value;
       const isText = ADDRESS_HEADERS.has(key) && typeof value === 'string';
       return super.encodeHeaderValue(isText ? 'Subject' : key, value);
     }
