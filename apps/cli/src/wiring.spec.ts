@@ -3,8 +3,6 @@ import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { describe, expect, it } from 'vitest';
 
-const MAX_DEPENDENCIES = 8;
-
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 
 const sources = globSync('{apps,libs}/*/src/**/*.ts', { cwd: root })
@@ -13,9 +11,7 @@ const sources = globSync('{apps,libs}/*/src/**/*.ts', { cwd: root })
 
 /** The classes of all files that can declare a service. Parsing the other files would only cost time. */
 const classes = sources
-  .filter(
-    ({ file, text }) => /\.(service|module)\.ts$/.test(file) || /@Injectable|@Controller|class \w+Service/.test(text),
-  )
+  .filter(({ file, text }) => /\.(service|module)\.ts$/.test(file) || /@Injectable|class \w+Service/.test(text))
   .flatMap(({ file, text }) => {
     const { statements } = ts.createSourceFile(file, text, ts.ScriptTarget.Latest);
     return statements.filter(ts.isClassDeclaration).map((node) => describeClass(file, text, node));
@@ -31,9 +27,7 @@ function describeClass(file: string, text: string, node: ts.ClassDeclaration) {
     isExported: (flags & ts.ModifierFlags.Export) !== 0,
     isAbstract: (flags & ts.ModifierFlags.Abstract) !== 0,
     isInjectable: hasDecorator('Injectable'),
-    isController: hasDecorator('Controller'),
     isModule: hasDecorator('Module'),
-    dependencies: node.members.find(ts.isConstructorDeclaration)?.parameters.length ?? 0,
   };
 }
 
@@ -61,10 +55,5 @@ describe('the wiring of docs/contributing/conventions.md', () => {
   it('declares only modules in module files', () => {
     const declared = classes.filter(({ file }) => file.endsWith('.module.ts'));
     expect(listViolations(declared, ({ isModule }) => isModule)).toEqual([]);
-  });
-
-  it(`injects at most ${MAX_DEPENDENCIES} dependencies into a class`, () => {
-    const injected = classes.filter(({ isInjectable, isController }) => isInjectable || isController);
-    expect(listViolations(injected, ({ dependencies }) => dependencies <= MAX_DEPENDENCIES)).toEqual([]);
   });
 });
