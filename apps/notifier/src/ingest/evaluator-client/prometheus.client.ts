@@ -20,7 +20,7 @@ const KEEP_HEALTH_MS = { perItem: 10, min: 1_000, max: 60_000 };
  * request for something that the server can't do gets `no evaluator`.
  */
 export class PrometheusClient implements Evaluator {
-  /** Our probes that the server has rejected. They aren't repeated, because vmalert logs each one. */
+  /** The paths that the server doesn't serve. They aren't requested again, because vmalert logs each attempt. */
   private readonly unknownPaths = new Set<string>();
   private health: { readonly atMs: number; readonly keepMs: number; readonly value: ReportedHealth } | null = null;
   private canQuery: boolean | null = null;

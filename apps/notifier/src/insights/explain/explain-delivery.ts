@@ -44,14 +44,14 @@ export function explainDelivery(
   const { alert, nowMs } = explanation;
   const usual = describeDelivery(explanation, group, integration);
   // An explanation for a later time quotes the current one, which has the warning already.
-  const described = explanation.later === null ? addMissedRecipients(usual, integration) : usual;
+  const described = explanation.later === null ? addMissedRecipientsWarning(usual, integration) : usual;
   const delivery = integration.isShadow ? { ...described, sentence: toWouldHave(described.sentence) } : described;
   const hint = alert === null ? '' : describeFlapping('The alert', countRecentFirings(alert, nowMs));
   return hint === '' ? delivery : { ...delivery, sentence: sentence`${delivery.sentence} ${hint}` };
 }
 
 /** Adds a warning if the last email was delivered, but not to all of its recipients. */
-function addMissedRecipients(delivery: DeliveryExplanation, { record }: IntegrationTrace): DeliveryExplanation {
+function addMissedRecipientsWarning(delivery: DeliveryExplanation, { record }: IntegrationTrace): DeliveryExplanation {
   const missed = record.lastNotified?.missedRecipients;
   if (delivery.state !== 'notified' || missed === undefined) return delivery;
   const addresses = formatMissedAddresses(missed);

@@ -1,4 +1,5 @@
 import type { ScheduleGap } from '@tocsin/api/live-events';
+import { capitalize } from '@tocsin/common/text';
 import { toLocalMs } from '@tocsin/common/time/local-time';
 import { formatTime } from '@tocsin/go/time/format-time';
 import { instantFromMs } from '@tocsin/go/time/instant';
@@ -210,7 +211,7 @@ export function describeFlapping(alertName: string, firings: number): string {
 
 /** Capitalizes a plain lowercase name for the start of a sentence. */
 export function capitalizeName(name: string): string {
-  return /^[a-z]+$/.test(name) ? name.charAt(0).toUpperCase() + name.slice(1) : name;
+  return /^[a-z]+$/.test(name) ? capitalize(name) : name;
 }
 
 const WEEK_MS = 7 * 24 * 3_600_000;

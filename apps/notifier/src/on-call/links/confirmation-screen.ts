@@ -1,4 +1,5 @@
 import { formatCount, joinShown } from '@tocsin/common/format-count';
+import { capitalize } from '@tocsin/common/text';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { escapeHtml } from '@tocsin/go/text/escape';
 import { labelValue } from '@tocsin/labels/label-set';
@@ -166,7 +167,7 @@ function getContent(state: LinkState, nowMs: number): Content {
       return { status: 200, title: `Reassigned to ${state.to}`, text, alerts: state.alerts };
     }
     case 'not reassigned': {
-      const text = `${state.message.charAt(0).toUpperCase()}${state.message.slice(1)}${state.message.endsWith('.') ? '' : '.'}`;
+      const text = `${capitalize(state.message)}${state.message.endsWith('.') ? '' : '.'}`;
       return { status: 400, title: 'Not reassigned', text, alerts: state.alerts, button: BUTTONS.acknowledge };
     }
     case 'possible': {

@@ -3,7 +3,7 @@ import { encodeJson } from '@tocsin/go/encoding/json';
 import type { TextSetting } from './default-text';
 import { buildSubject } from './fallback-message';
 import { type FieldRules, truncateJson } from './field-rules';
-import { buildGroupLinks, httpUrl, truncateLink } from './links';
+import { buildGroupLinks, httpUrl, MAX_LINK_LENGTH, truncateLink } from './links';
 import { disableTags, type Markup } from './markup';
 import type { NotificationFacts } from './notification-facts';
 import type { Rendering } from './rendering';
@@ -26,7 +26,6 @@ interface GroupChatMessage {
 }
 
 const MAX_TITLE_BYTES = 256;
-const MAX_LINK_LENGTH = 800;
 
 /** A bot that requires a keyword drops messages without it, and the documentation promises `Tocsin` in each. */
 const SIGNATURE = 'Sent by Tocsin';

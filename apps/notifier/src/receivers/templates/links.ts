@@ -34,6 +34,9 @@ export function buildGroupLinks({
   return { alerts, group: `${alerts}${filter === '' ? '' : `&filter=${urlPart(filter)}`}${only}` };
 }
 
+/** In a message's text, a link to the web UI loses its filter above this length, to leave room for the alerts. */
+export const MAX_LINK_LENGTH = 800;
+
 /**
  * Truncates a URL to `limit` code points. A web UI link loses its whole filter, because a partial filter is invalid.
  */

@@ -81,17 +81,17 @@ export class Rendering {
   ) {}
 
   /**
-   * Renders a text template. `part` is the setting's role, such as `subject`; if there is built-in text for that role,
-   * it is returned instead. While a fallback message is being built, a failing template gives '' instead of throwing.
+   * Returns a setting's text from the first source that applies: Tocsin's message, the built-in text for its `role`,
+   * or its template. While a fallback message is being built, a failing template gives '' instead of throwing.
    */
-  text(setting: TextSetting, part?: MessageFieldRole, format?: MessageFormat): string {
-    const fromMessage = part === 'tone' ? undefined : (this.layOut(setting, format) ?? this.line(setting, format));
-    return fromMessage ?? this.builtIn(part) ?? this.optional(toSource(setting), 'text', format);
+  text(setting: TextSetting, role?: MessageFieldRole, format?: MessageFormat): string {
+    const fromMessage = role === 'tone' ? undefined : (this.layOut(setting, format) ?? this.line(setting, format));
+    return fromMessage ?? this.builtIn(role) ?? this.optional(toSource(setting), 'text', format);
   }
 
   /** As `text`, with values escaped for HTML. */
-  html(setting: TextSetting, part?: MessageFieldRole, format?: MessageFormat): string {
-    const builtIn = this.builtIn(part);
+  html(setting: TextSetting, role?: MessageFieldRole, format?: MessageFormat): string {
+    const builtIn = this.builtIn(role);
     return (
       this.layOut(setting, format, 'html') ??
       (builtIn === undefined ? this.optional(toSource(setting), 'html', format) : escapeHtml(builtIn))
@@ -116,8 +116,8 @@ export class Rendering {
 
   /**
    * Renders the layout of Tocsin's message that a setting gets. Where built-in text would replace a user's template, as
-   * in an acknowledgement, it also renders one that follows `message`. Undefined in all other cases. Throws if a layout
-   * fails.
+   * in an acknowledgement, it renders that template instead if it reads the state only from `message`. Undefined in all
+   * other cases. Throws if a layout fails.
    */
   layOut(setting: TextSetting, format?: MessageFormat, form: TemplateForm = 'text'): string | undefined {
     if (this.engines === null) return undefined;
@@ -130,17 +130,17 @@ export class Rendering {
     }
     if (this.fallback === null || own !== handlebars) return undefined;
     const result = this.run()[form](toSource(setting), format);
-    return result.ok && result.followsMessage ? result.text : undefined;
+    return result.ok && result.describesEveryState ? result.text : undefined;
   }
 
   /** Returns the built-in value that replaces a setting with this role, or undefined if its template applies. */
-  builtIn(part: MessageFieldRole | undefined): string | undefined {
+  builtIn(role: MessageFieldRole | undefined): string | undefined {
     const { facts } = this;
-    if (part === 'tone') return facts.hasConfiguredTone ? undefined : '';
-    if (part === 'color' && facts.notification.shiftMessage !== undefined) return COLORS.blue;
-    if (part === 'color')
+    if (role === 'tone') return facts.hasConfiguredTone ? undefined : '';
+    if (role === 'color' && facts.notification.shiftMessage !== undefined) return COLORS.blue;
+    if (role === 'color')
       return facts.isFullyAcknowledged ? COLORS.blue : facts.state === 'unknown' ? COLORS.gray : undefined;
-    return part && this.fallback?.[part];
+    return role && this.fallback?.[role];
   }
 
   /** Renders an essential setting such as a URL. It throws even in a fallback message, naming the setting as `what`. */

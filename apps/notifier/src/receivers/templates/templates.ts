@@ -68,6 +68,6 @@ type RenderedValue = Result<{ value: unknown }>;
 /** A rendered template, or an error that starts with its position, such as `template: NAME:LINE:COL: …`. */
 export type Rendered = Result<{
   text: string;
-  /** Set if the template knows the state only from `message`, and so describes every state correctly. */
-  followsMessage?: true;
+  /** Set if the template knows the state only from `message`, so it can't report missing data as resolved. */
+  describesEveryState?: true;
 }>;

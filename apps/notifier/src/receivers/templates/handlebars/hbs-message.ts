@@ -34,8 +34,8 @@ export function renderWithMessage(
     if (!input.hasReadSections) break;
     if (result.ok) result = { ok: true, text: result.text.trim().replaceAll('\n', markup?.lineBreak ?? '\n') };
     // An error may mean that the result exceeded the limits of the template engine.
-  } while ((!result.ok || cut(result.text, max) !== result.text) && input.shorten());
-  return result.ok && input.followsMessage ? { ...result, followsMessage: true } : result;
+  } while ((!result.ok || cut(result.text, max) !== result.text) && input.takeNextVersion());
+  return result.ok && input.describesEveryState ? { ...result, describesEveryState: true } : result;
 }
 
 /**
@@ -73,12 +73,12 @@ class TemplateInput {
     );
   }
 
-  get followsMessage(): boolean {
+  get describesEveryState(): boolean {
     return this.message !== undefined && !this.hasReadState;
   }
 
-  /** Moves on to the next, shorter version of the message. Returns false if there is none. */
-  shorten(): boolean {
+  /** Takes the longest version of the message first, and then ever shorter ones. Returns false if none is left. */
+  takeNextVersion(): boolean {
     const { size = CHAT_SIZE, max = Infinity, overrides } = this.format;
     this.versions ??= shortenMessage({ ...getMessage(this.facts), ...overrides }, size, max);
     const next = this.versions.next();
@@ -93,7 +93,7 @@ class TemplateInput {
   }
 
   private readMessage(): Message | undefined {
-    if (this.message === undefined) this.shorten();
+    if (this.message === undefined) this.takeNextVersion();
     return this.message;
   }
 }
