@@ -78,7 +78,8 @@ export default defineConfig({
 function hero() {
   const [, text, rest] = /^\*\*(.*?)\*\*(.*?)\n\n/ms.exec(readFileSync(`${root}README.md`, 'utf8'));
   const actions = [
-    { text: 'Your first alert', link: '/docs/first-alert.html' },
+    { text: 'Connect Prometheus', link: '/docs/prometheus.html' },
+    { text: 'Your first alert', link: '/docs/first-alert.html', theme: 'alt' },
     { text: 'Migrate from Alertmanager', link: '/docs/migrating.html', theme: 'alt' },
     { text: 'Documentation', link: '/docs/', theme: 'alt' },
   ];
