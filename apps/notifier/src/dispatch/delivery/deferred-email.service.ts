@@ -11,7 +11,7 @@ import {
 } from '../../storage/notifications/notification-record';
 import { BuildNotificationService } from './build-notification.service';
 import type { ClaimedDelivery } from './claimed-delivery';
-import { applyRetry, listStillMissed, mayRetry } from './deferred-email';
+import { applyRetry, isOutdatedResolution, listStillMissed, mayRetry } from './deferred-email';
 import { DeliveryReportService } from './delivery-report.service';
 import { OutcomeRecorder } from './outcome-recorder.service';
 import { Jitter } from './schedule-retry.service';
@@ -47,7 +47,8 @@ export class DeferredEmailService {
     const { claim, record, integration, admitted } = claimed;
     const { previous, recipients } = deferred;
     const pending = expandNotification(deferred.notification, alertStore.alerts);
-    if (pending === null || !mayRetry(record, clock.nowMs())) return this.giveUp(claimed, deferred);
+    const isTooLate = !mayRetry(record, clock.nowMs()) || isOutdatedResolution(deferred, alertStore.alerts);
+    if (pending === null || isTooLate) return this.giveUp(claimed, deferred);
     if (!claim.isHeld()) return recorder.release(claim, claim.dueMs);
 
     const delivery = { integration, groupId: claim.id, pending, previous };

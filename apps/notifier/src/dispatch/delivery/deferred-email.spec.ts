@@ -96,6 +96,21 @@ describe('an email that misses a recipient', () => {
     expect(listReasons('bob')).toEqual(['first notification', 'all alerts resolved']);
   });
 
+  it('is not retried if it says "resolved" about an alert that has fired again', async () => {
+    await begin('250');
+    await pass(2_000);
+    reply = '450';
+    await fixture.resolve('a');
+    // The alert fires again just before the first retry, so its own email is still in `group_wait`.
+    await pass(MINUTE - 600);
+    await fixture.fire('a');
+    reply = '250';
+    await pass(2 * MINUTE);
+    expect(listReasons('alice')).toContain('all alerts resolved');
+    expect(listReasons('bob')).toEqual(['first notification', 'first notification']);
+    expect(listWarnings()).toEqual(['450']);
+  });
+
   it('is not retried after its deadline', async () => {
     await begin('450');
     await pass(MINUTE);

@@ -1,4 +1,5 @@
 // Decides what happens to the recipients of a delivered email that the mail server didn't accept (ADR 65).
+import type { AlertView } from '../../storage/alerts/alert-store';
 import {
   type ExpandedNotification,
   mapAlertLists,
@@ -9,6 +10,7 @@ import type { MissedRecipient } from '../../storage/notifications/missed-recipie
 import {
   type DeferredEmail,
   type DeliveredNotification,
+  isNotifiedAsFiring,
   type NotificationRecord,
   withoutDeferred,
 } from '../../storage/notifications/notification-record';
@@ -40,6 +42,17 @@ export function mayRetry({ deferred, lastNotified, lastFailed }: NotificationRec
   if (deferred === undefined || lastFailed !== null) return false;
   const { sequence, deadlineMs } = deferred.notification;
   return lastNotified?.sequence === sequence && nowMs < deadlineMs;
+}
+
+/**
+ * Returns whether the email says that everything is resolved, although one of its alerts has fired again. The record
+ * doesn't show this yet if another notifier has sent the newer email in outage mode.
+ */
+export function isOutdatedResolution({ notification }: DeferredEmail, alerts: Pick<AlertView, 'get'>): boolean {
+  if (notification.alerts.some(isNotifiedAsFiring)) return false;
+  return notification.alerts.some(
+    ({ fingerprint, startsAtMs }) => (alerts.get(fingerprint)?.startsAtMs ?? 0) > startsAtMs,
+  );
 }
 
 /** Returns the email with its deadline at `nowMs`, so that its next retry becomes the warning. */
