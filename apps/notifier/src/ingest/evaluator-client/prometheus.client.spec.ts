@@ -69,6 +69,18 @@ describe('Prometheus as the evaluator', () => {
     expect(await lookUp(labels)).toMatchObject({ rules: queries.map((query) => ({ query })) });
   });
 
+  it('chooses the rule by the text around a templated label', async () => {
+    const { client } = connect({
+      'api/v1/rules': toRules(
+        aRule('Disk', 'disk > 95', { labels: { queue: '{{ $labels.team }}-page' } }),
+        aRule('Disk', 'disk > 90', { labels: { queue: 'chat-{{ $labels.team }}' } }),
+        aRule('Disk', 'disk > 80', { labels: { queue: '{{ $labels.team -}} -ticket' } }),
+      ),
+    });
+    const lookup = readRules(await client.get('api/v1/rules', 1), { queue: 'db-ticket' });
+    expect(lookup).toMatchObject({ rules: [{ query: 'disk > 80' }] });
+  });
+
   it("finds an alert by the labels that it is sent with, but not another server's that has more", async () => {
     const lookup = await lookUp(SENT);
     expect(findRuleAlert(lookup, SENT)?.alert.state).toBe('pending');

@@ -2,7 +2,7 @@ import { buildRulesQuery, canProduce, listsAlert } from '@tocsin/api/alert-origi
 import type { AlertingRule, PrometheusResponse, RuleAlert, Rules } from '@tocsin/api/rules';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { parseJsonObject } from '../../receivers/sending/http-outcome';
-import { canSelect } from './rule-selectors';
+import { canExpandTo, canSelect } from './rule-selectors';
 
 /** The outcome of a GET request to an evaluator. */
 export type EvaluatorResponse =
@@ -107,7 +107,9 @@ function chooseRules(rules: readonly EvaluatedRule[], wanted: Labels): Evaluated
   const hasMatchingAlert = ({ alerts }: EvaluatedRule) => alerts?.some(({ labels }) => hasLabels(labels, wanted));
   const possible = rules.filter((rule) => canProduce(rule, wanted) || hasMatchingAlert(rule));
   if (possible.length < 2) return possible;
-  const selecting = possible.filter((rule) => canSelect(rule, wanted) || hasMatchingAlert(rule));
+  const selecting = possible.filter(
+    (rule) => (canExpandTo(rule, wanted) && canSelect(rule, wanted)) || hasMatchingAlert(rule),
+  );
   return selecting.length > 0 ? selecting : possible;
 }
 
