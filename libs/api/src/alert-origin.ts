@@ -1,6 +1,6 @@
 // Tells which rule an alert comes from. Its name isn't enough, because rules and servers share names.
 import type { Labels } from './labels';
-import type { AlertingRule } from './rules';
+import type { AlertingRule, RuleAlert } from './rules';
 
 /** The maximum length of the labels in a URL. Node.js accepts only 16 KiB of request headers. */
 const MAX_LABELS_LENGTH = 4_096;
@@ -23,9 +23,17 @@ export function buildRulesQuery(alertname: string, labels: Labels): URLSearchPar
 }
 
 /** Returns whether the rule lists a pending or firing alert that is sent with exactly these labels. */
-export function listsAlert({ alerts }: AlertingRule, wanted: Labels): boolean {
+export function listsAlert(rule: AlertingRule, wanted: Labels): boolean {
+  return findListedAlert(rule.alerts, wanted) !== undefined;
+}
+
+/** Finds the one among a rule's alerts that is sent with exactly these labels. */
+export function findListedAlert<Listed extends RuleAlert>(
+  alerts: readonly Listed[] | null,
+  wanted: Labels,
+): Listed | undefined {
   const count = Object.keys(wanted).length;
-  return (alerts ?? []).some(({ labels, sentLabels = labels }) => {
+  return alerts?.find(({ labels, sentLabels = labels }) => {
     const sent = Object.entries(sentLabels);
     return sent.length === count && sent.every(([name, value]) => wanted[name] === value);
   });

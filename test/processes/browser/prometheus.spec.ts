@@ -117,6 +117,25 @@ describe('the web UI with a plain Prometheus', () => {
     await page.context().close();
   });
 
+  it('draws nothing if the query has failed over to a server without the alert', async () => {
+    const { page } = await openAlert('eu');
+    await page.getByText('Fires above 80.').waitFor();
+    const address = page.url();
+    await page.goto('about:blank');
+    let hasFailedOver = false;
+    await page.route(/query_range/, (route) => {
+      hasFailedOver = true;
+      return route.continue();
+    });
+    await page.route(/v1\/rules\?/, (route) =>
+      hasFailedOver ? route.fulfill({ json: { data: { groups: [] } } }) : route.continue(),
+    );
+    await Promise.all([page.waitForResponse(/query_range/), page.goto(address)]);
+    await page.locator('figure').getByRole('status').waitFor({ state: 'detached' });
+    expect(await page.getByText('Fires above 80.').count()).toBe(0);
+    await page.context().close();
+  });
+
   it('keeps the graph of an alert that Prometheus no longer lists', async () => {
     const { page } = await openAlert('eu');
     await page.getByText('Fires above 80.').waitFor();

@@ -31,10 +31,12 @@ interface ConditionGraphProps {
   readonly alert: Labels | null;
   /** The periods when the alert was firing. `endMs` is null if it is still firing. */
   readonly firing: readonly { readonly startMs: number; readonly endMs: number | null }[];
+  /** Runs after each query, which may have failed over to another server. If it returns false, nothing is drawn. */
+  readonly confirmSource?: ((signal: AbortSignal) => Promise<boolean>) | undefined;
 }
 
 /** Graphs the values that an alerting rule compares, with its threshold and the periods when it was firing. */
-export default function ConditionGraph({ expr, alert, firing }: ConditionGraphProps) {
+export default function ConditionGraph({ expr, alert, firing, confirmSource }: ConditionGraphProps) {
   const nowMs = useNow(REFRESH_MS);
   const condition = useMemo(() => parseCondition(expr), [expr]);
   const isOver = firing.length > 0 && firing.every(({ endMs }) => endMs !== null);
@@ -52,7 +54,8 @@ export default function ConditionGraph({ expr, alert, firing }: ConditionGraphPr
       const asked = isFixed ? range : chooseRangeAround(periodsAt(ms), ms);
       const query = await buildGraphQuery(expr, condition, alert, isOver ? periods[0]!.startMs : asked.endMs, signal);
       const result = query === null ? null : await queryRange(query, asked, signal);
-      return result && { series: result.data.result, range: asked };
+      if (result === null || (await confirmSource?.(signal)) === false) return null;
+      return { series: result.data.result, range: asked };
     },
     placeholderData: keepPreviousData,
   });

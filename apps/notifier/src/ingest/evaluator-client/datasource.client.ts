@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { clamp } from '@tocsin/common/order';
-import { listsAlert } from '@tocsin/api/alert-origin';
+import { findListedAlert, listsAlert } from '@tocsin/api/alert-origin';
 import { isLate, type LastPush } from '@tocsin/api/pushes';
 import type { InstantQueryData, RangeQueryData } from '@tocsin/api/queries';
 import type { Omissions } from '@tocsin/api/reloads';
@@ -15,7 +15,14 @@ import { checkRuleData } from './check-rule-data.service';
 import { EvaluatorClient, loadData } from './evaluator.client';
 import { buildPendingQueries, type PendingPeriods, type QueryRange, readPendingPeriods } from './pending-periods';
 import { buildDataQueries, type RuleData, type Series } from './rule-data';
-import { type EvaluatedRule, EVALUATOR_TIMEOUT_MS, readResponseData, readRules, buildRulesPath } from './rule-lookup';
+import {
+  type EvaluatedRule,
+  type Evaluator,
+  EVALUATOR_TIMEOUT_MS,
+  readResponseData,
+  readRules,
+  buildRulesPath,
+} from './rule-lookup';
 
 /**
  * PromQL for the longest gap between two pushes in the last day, in seconds. Five-minute steps keep it cheap. A group
@@ -117,16 +124,19 @@ export class DatasourceClient {
     const endMs = this.clock.nowMs();
     const rangeMs = clamp(Math.ceil((2 * (endMs - startsAtMs)) / HOUR_MS), 1, 24) * HOUR_MS;
     const range = { startMs: endMs - rangeMs, endMs, stepMs: rangeMs / 120 };
+    // The values must come from the server that lists the alert.
+    const server = this.evaluator.pin();
     try {
-      const rules = await this.evaluator.get(buildRulesPath(readAlertName(labels), labels), GRAPH_TIMEOUT_MS);
+      const rules = await server.get(buildRulesPath(readAlertName(labels), labels), GRAPH_TIMEOUT_MS);
       const lookup = readRules(rules, labels);
       const rule = lookup.kind === 'rules' ? lookup.rules.find((one) => listsAlert(one, labels)) : undefined;
       if (rule === undefined || rule.datasourceType === 'vlogs') return null;
       const expr = rule.query;
       const { measured, thresholds } = parseCondition(expr);
-      const own = findAlertSeries(await this.ask<InstantQueryData>('query', { query: expr }, GRAPH_TIMEOUT_MS), labels);
+      const firing = await this.ask<InstantQueryData>('query', { query: expr }, GRAPH_TIMEOUT_MS, server);
+      const own = findAlertSeries(firing, findListedAlert(rule.alerts, labels)?.evaluatedLabels ?? labels);
       if (own === null) return null;
-      const { result } = await this.queryRange(restrictToSeries(measured, own), range, GRAPH_TIMEOUT_MS);
+      const { result } = await this.queryRange(restrictToSeries(measured, own), range, GRAPH_TIMEOUT_MS, server);
       const all = (result[0]?.values ?? []).map(([time, value]) => [time * 1_000, Number(value)] as const);
       const points = all.filter(([, value]) => Number.isFinite(value));
       return points.length === 0 ? null : { points, thresholds, ...range };
@@ -139,14 +149,20 @@ export class DatasourceClient {
     query: string,
     { startMs, endMs, stepMs }: QueryRange,
     timeoutMs: number,
+    server?: Evaluator,
   ): Promise<RangeQueryData> {
     const range = { start: `${startMs / 1_000}`, end: `${endMs / 1_000}`, step: `${stepMs / 1_000}` };
-    return this.ask('query_range', { query, ...range }, timeoutMs);
+    return this.ask('query_range', { query, ...range }, timeoutMs, server);
   }
 
-  private async ask<Data>(path: string, params: Record<string, string>, timeoutMs: number): Promise<Data> {
+  private async ask<Data>(
+    path: string,
+    params: Record<string, string>,
+    timeoutMs: number,
+    server: Evaluator = this.evaluator,
+  ): Promise<Data> {
     const search = new URLSearchParams({ ...params, timeout: `${timeoutMs / 1_000}s` });
-    const parsed = readResponseData<Data>(await this.evaluator.get(`api/v1/${path}?${search}`, timeoutMs));
+    const parsed = readResponseData<Data>(await server.get(`api/v1/${path}?${search}`, timeoutMs));
     if (parsed.kind === 'no evaluator') throw new NoDatasourceError();
     if (parsed.kind === 'failed') throw new Error(parsed.reason);
     return parsed.data;

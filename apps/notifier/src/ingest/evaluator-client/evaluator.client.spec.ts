@@ -29,8 +29,8 @@ function openClient(...urls: string[]): EvaluatorClient {
 }
 
 describe('EvaluatorClient', () => {
-  it('fails over from evaluators that are stopped or not ready, and stays with the one that works', async () => {
-    const [starting, running] = [await startEvaluator(503), await startEvaluator(200)];
+  it.each([502, 503, 504])('fails over after no response or %i, and stays with the one that works', async (status) => {
+    const [starting, running] = [await startEvaluator(status), await startEvaluator(200)];
     const client = openClient(STOPPED, starting.url, running.url);
     expect(await client.get('a')).toEqual({ kind: 'response', status: 200, body: '/a' });
     expect(await client.get('b')).toEqual({ kind: 'response', status: 200, body: '/b' });

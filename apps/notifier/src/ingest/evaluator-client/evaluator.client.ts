@@ -51,12 +51,20 @@ export class EvaluatorClient {
     return this.requestWithFailover(evaluator, path, timeoutMs);
   }
 
+  /** Returns the evaluator that responded last, without failover, for requests whose responses must belong together. */
+  pin(): Evaluator {
+    const evaluator = this.options.evaluator();
+    if (evaluator === null || 'get' in evaluator) return this;
+    const baseUrl = this.preferredUrl ?? evaluator[0];
+    return baseUrl === undefined ? this : this.getRemote(baseUrl);
+  }
+
   @OnStop('queues', 'evaluator')
   close(): Promise<void> {
     return this.http.close();
   }
 
-  /** Returns the first response other than 503, or else the last failure. */
+  /** Returns the first response below 502, or else the last failure. A proxy sends 502 or 504 for a stopped server. */
   private async requestWithFailover(
     urls: readonly string[],
     path: string,
@@ -67,7 +75,7 @@ export class EvaluatorClient {
     for (const baseUrl of new Set([...preferred, ...urls])) {
       response = await this.getRemote(baseUrl).get(path, timeoutMs);
       if (response.kind === 'no evaluator') break;
-      if (response.kind === 'failed' || response.status === 503) continue;
+      if (response.kind === 'failed' || response.status >= 502) continue;
       this.preferredUrl = baseUrl;
       break;
     }

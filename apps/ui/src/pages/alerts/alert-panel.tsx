@@ -1,4 +1,5 @@
 import { ActionIcon, Button, Menu } from '@mantine/core';
+import { findListedAlert } from '@tocsin/api/alert-origin';
 import type { Alert } from '@tocsin/api/live-events';
 import type { EndedAlert } from '@tocsin/api/timeline';
 import { listUpcoming } from '@tocsin/api/upcoming';
@@ -22,11 +23,12 @@ import { LazyConditionGraph } from '../../graph/lazy-condition-graph';
 import { proposeSilenceForAlert, type SilenceProposal } from '../../silencing/silence-proposal';
 import { formatShortDuration } from '../../time/format-time';
 import { ClockTime } from '../../time/times';
+import { useLive } from '../../live/use-live';
 import { useStoryEvents } from '../../timeline/use-timeline';
 import { AlertDetails } from './alert-details';
 import classes from './alert-panel.module.css';
 import { type FiringPeriod, listSilencesDuring } from './firing-periods';
-import { useAlertingRule } from './alerting-rule.client';
+import { isFromCurrentServer, useAlertingRule } from './alerting-rule.client';
 import { type ShownAlert, useAlertEnd, useEndedAlert, useFiringPeriods } from './use-alert-history';
 
 const AlertChart = lazy(async () => ({ default: (await import('./alert-chart-view')).AlertChart }));
@@ -254,8 +256,19 @@ function AlertGraph({ alert, isResolved }: ShownAlert) {
   const { labels, startsAt } = alert;
   const endMs = useAlertEnd(alert, isResolved);
   const rule = useAlertingRule(alert);
-  if (rule === null || rule?.datasourceType === 'vlogs') return null;
-  return <LazyConditionGraph expr={rule?.query ?? ''} alert={labels} firing={[{ startMs: startsAt, endMs }]} />;
+  const { hasMetrics = true } = useLive().evaluator;
+  if (!hasMetrics || rule === null || rule?.datasourceType === 'vlogs') return null;
+  // The series has the labels from before alert relabeling.
+  const evaluated = findListedAlert(rule?.alerts ?? null, labels)?.labels ?? labels;
+  const isOfPrometheus = rule?.externalLabels !== undefined;
+  return (
+    <LazyConditionGraph
+      expr={rule?.query ?? ''}
+      alert={evaluated}
+      firing={[{ startMs: startsAt, endMs }]}
+      confirmSource={isOfPrometheus ? (signal) => isFromCurrentServer(alert, signal) : undefined}
+    />
+  );
 }
 
 const MAX_PERIODS = 5;

@@ -22,10 +22,15 @@ export function useAlertingRule(alert: Alert): AlertingRule | null | undefined {
     queryFn: ({ signal }) => findRule(alert, signal),
     enabled: generatorURL !== '',
     staleTime: REFRESH_MS,
-    // After a failover, the graph's data comes from another server, which may not have this alert.
+    // After a failover, another server responds, which may not have this alert.
     refetchInterval: REFRESH_MS,
   });
   return isLoading ? undefined : (data ?? null);
+}
+
+/** Returns whether the server that the notifier now reads from has produced the alert. Throws if a request fails. */
+export async function isFromCurrentServer(alert: Alert, signal: AbortSignal): Promise<boolean> {
+  return (await findRule(alert, signal)) !== null;
 }
 
 async function findRule(alert: Alert, signal: AbortSignal): Promise<AlertingRule | null> {
