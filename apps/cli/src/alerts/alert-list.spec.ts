@@ -57,6 +57,16 @@ describe('tocsin alert list', () => {
     expect(out.match(/db\d( \S+)*/g)).toEqual(['db1 queue=q9', 'db1 queue=q10', 'db2']);
   });
 
+  it('tells apart alerts that differ only at the end of a long label', async () => {
+    notifier.responses = { [ACTIVE]: ['one', 'two'].map((end) => alert('Slow', { sql: 'x'.repeat(200) + end })) };
+    expect((await notifier.tocsin('alert')).out).toMatch(/one .*\n.*two /);
+  });
+
+  it('does not let a label control the terminal or reverse the rest of its row', async () => {
+    notifier.responses = { [ACTIVE]: [alert('A', { instance: 'a\u001b[2J\u202eb\u2028c' })] };
+    expect((await notifier.tocsin('alert')).out).toContain('  a [2J b c  firing');
+  });
+
   it("prints the server's JSON, oldest first", async () => {
     const all = [alert('Late', { severity: 'page' }), alert('Early', {}, { startsAt: '2026-01-01T00:00:00Z' })];
     notifier.responses = { [ACTIVE]: all };

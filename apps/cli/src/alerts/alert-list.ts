@@ -1,6 +1,6 @@
 import type { AlertStates } from '@tocsin/api/acknowledgements';
 import { ascending } from '@tocsin/common/order';
-import { joinNonEmpty, truncateRunes } from '@tocsin/common/text';
+import { joinNonEmpty } from '@tocsin/common/text';
 import { NO_DATA } from '@tocsin/labels/alert';
 import { type AlertWithState, compareUrgency, createStateLookup, type ListedAlert } from '@tocsin/labels/alert-urgency';
 import { labelValue, readAlertName } from '@tocsin/labels/label-set';
@@ -16,9 +16,6 @@ import { formatOutput, formatTitledTable, stripControlCharacters } from '../comm
 const STATES = ['active', 'silenced', 'inhibited'] as const;
 
 const NO_STATES: AlertStates = { acknowledged: [], muted: [] };
-
-/** One long label must not widen the column for all rows. */
-const MAX_TARGET_LENGTH = 120;
 
 /** Runs `tocsin alert list`, which has the flags and the JSON of `amtool alert query`. */
 export const listAlerts: RunCommand = async (flags, args, console) => {
@@ -60,7 +57,7 @@ function formatAlerts(alerts: readonly AlertWithState[], nowMs: number, width: n
   const rows = named.map(({ alert, name, target }) => [
     labelValue(alert.labels, 'severity') ?? '-',
     name || '-',
-    truncateRunes(target, MAX_TARGET_LENGTH) || '-',
+    target || '-',
     describeState(alert),
     formatAge(alert.startsAt, nowMs),
     describeProblem(alert),
@@ -74,11 +71,12 @@ function nameAlerts(alerts: readonly AlertWithState[]): { alert: AlertWithState;
     JSON.stringify([labelValue(labels, 'severity'), readAlertName(labels), getAlertTarget(labels)]),
   );
   return [...alertsByAppearance.values()].flatMap((similar) => {
-    const names = new Set(similar.flatMap(({ labels }) => Object.keys(labels)));
     const first = similar[0]?.labels ?? {};
-    const differing = new Set([...names].filter((name) => similar.some(({ labels }) => labels[name] !== first[name])));
+    const shared = new Set(
+      Object.keys(first).filter((name) => similar.every(({ labels }) => labels[name] === first[name])),
+    );
     return similar.map((alert) => {
-      const own = Object.entries(alert.labels).filter(([name]) => differing.has(name));
+      const own = Object.entries(alert.labels).filter(([name]) => !shared.has(name));
       const parts = [getAlertTarget(alert.labels), ...own.map(([name, value]) => `${name}=${value}`)];
       return { alert, name: readAlertName(alert.labels), target: joinNonEmpty(parts, ' ') };
     });
