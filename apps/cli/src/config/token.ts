@@ -9,5 +9,8 @@ export const createToken: RunCommand = (_flags, [name = ''], console) => {
   const hash = createHash('sha256').update(token).digest('hex');
   console.out(`${token}\n  - { name: ${name}, sha256: ${hash} }\n`);
   console.err('The first line is the token. Add the second to "tokens" in the access file, and give it a role.\n');
+  if (name === 'list') {
+    console.err('tocsin: warning: this is a new, unused token named "list"; existing tokens are in the access file\n');
+  }
   return Promise.resolve(0);
 };
