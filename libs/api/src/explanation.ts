@@ -24,7 +24,7 @@ export interface Explanation {
   /**
    * The first 100 candidates, if several alerts include the requested labels and none has exactly those. Lists firing
    * and pending alerts, or resolved ones if there are no others. The list ends early after about 1 MiB of labels.
-   * The most severe come first. If there are candidates, no alert is explained, so `answers` and `groups` are empty.
+   * The most severe come first. `answers` and `groups` then describe an alert with only the requested labels.
    */
   readonly matching: readonly { readonly labels: Labels; readonly state: 'firing' | 'pending' | 'resolved' }[];
   /** A short summary of why each integration was or was not notified. The other fields hold the details. */

@@ -267,6 +267,23 @@ describe('the alert that is meant', () => {
     expect(await meant(run.notifier, { alertname: 'DiskFull' })).toMatchObject({ matching: [] });
   });
 
+  it('is the one that fires, even if a resolved test alert has only that name', async () => {
+    const { notifier } = await EvaluatorRun.start(started);
+    const name = { alertname: 'Outage' };
+    await fires(name)(notifier);
+    await notifier.notifier.resolve(['Outage'], {});
+    expect((await meant(notifier, name)).firing).toMatch(/^Resolved at/);
+    await fires({ ...name, instance: 'db1' })(notifier);
+    expect((await meant(notifier, name)).firing).toMatch(/^Firing since/);
+  });
+
+  it('does not change where the API routes the given labels, which scripts rely on', async () => {
+    const { notifier } = await EvaluatorRun.start(started);
+    for (const alertname of ['A', 'B']) await fires({ alertname, team: 'web' })(notifier);
+    const { matching, groups, answers } = await explain(notifier, { team: 'web' });
+    expect([matching.length, groups.length, answers.length]).toEqual([2, 1, 1]);
+  });
+
   it('has to be chosen from fewer alerts if their labels are huge', async () => {
     const run = await EvaluatorRun.start(started);
     for (const n of '12345') await fires({ alertname: 'Huge', n, text: 'a'.repeat(400_000) })(run.notifier);

@@ -96,7 +96,7 @@ export const MISTAKES: readonly Mistake[] = [
     what: 'A rule in Prometheus aggregates away a label that routes ask for',
     routes: toPager('team="db"'),
     steps: [firesFrom('min by (instance) (disk_free) < 0.1')],
-    summary: `${FIRING}, but routed only to team: the alert has no label team (routes need team="db"); min by (instance) in the alert's rule drops the label team if its series have it.`,
+    summary: `${FIRING}, but routed only to team: the alert has no label team (routes need team="db"); min by (instance) in the alert's rule drops any team label.`,
   },
   {
     what: "A target's label has replaced the metric's",
@@ -243,7 +243,7 @@ export const MISTAKES: readonly Mistake[] = [
     what: "The inhibiting alert's rule aggregates the `equal` label away",
     sections: inhibitRule('alertname="HostDown"', 'alertname="DiskFull"', 'instance'),
     steps: [firesFrom('sum(up) == 0', { alertname: 'HostDown' })],
-    summary: `${FIRING}, but not inhibited by HostDown: rule #1 needs an equal instance, and that alert has no such label, but this one "db1"; sum(…) in that alert's rule drops the label instance if its series have it.`,
+    summary: `${FIRING}, but not inhibited by HostDown: rule #1 needs an equal instance, and sum(…) in that alert's rule drops any instance label.`,
   },
   {
     what: "An inhibition rule's source has a typo",

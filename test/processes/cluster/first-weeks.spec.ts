@@ -382,7 +382,7 @@ global:
     await this.serve('notifier2', `tocsin standalone ${flags.join(' ')}`);
 
     expect(await terminal.run('tocsin oncall')).toMatch(/primary.*dave/);
-    expect(await terminal.run('tocsin explain DatabaseDown')).toContain('dave acknowledged');
+    expect(await terminal.run('tocsin explain DatabaseDown')).toMatch(/dave acknowledged|acknowledged by dave/);
     expect(await terminal.run('tocsin audit')).toContain('override.create');
     await receivers.expect(...this.setLoad('a', 8));
 

@@ -220,6 +220,13 @@ describe('tocsin explain', () => {
     expect(JSON.parse(notifier.requests[0]?.body ?? '')).toMatchObject({ at: '2026-01-05T10:00:00.000Z' });
   });
 
+  it('says how many alerts match if the list is cut', async () => {
+    const matching = Array.from({ length: 100 }, (_, n) => ({ labels: { n: `${n}` }, state: 'firing' as const }));
+    const sentence = '30000 alerts have at least these labels.';
+    const text = await explain({ ...view, alert: null, matching, summary: { sentence, parts: [sentence] } });
+    expect(text).toContain(`\nThese are the 100 most severe. ${sentence}\n`);
+  });
+
   it('lists the alerts if several are meant', async () => {
     const notifier = await FakeServer.start();
     const other = { labels: { alertname: 'Full', b: 'c' }, state: 'firing' as const };

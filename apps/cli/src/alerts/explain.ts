@@ -38,7 +38,10 @@ export const explain: RunCommand = async (flags, args, console) => {
   return 0;
 };
 
-function matchingText({ matching, notes }: api.Explanation): string {
+/** The API lists at most this many matching alerts. */
+const MAX_MATCHING = 100;
+
+function matchingText({ matching, notes, summary }: api.Explanation): string {
   const first = matching[0]?.labels ?? {};
   const shared = Object.keys(first).filter((name) => matching.every(({ labels }) => labels[name] === first[name]));
   const alerts = matching.map(({ labels, state }) => {
@@ -46,7 +49,9 @@ function matchingText({ matching, notes }: api.Explanation): string {
     return `  ${state}  ${formatLabelSet(pickLabels(labels, own))}\n`;
   });
   const choose = `Several alerts have ${formatLabelSet(pickLabels(first, shared))}. Add labels to choose one:`;
-  return `${[...notes.map(statementText), choose].join('\n')}\n${alerts.join('')}`;
+  const rest =
+    matching.length < MAX_MATCHING ? '' : `These are the ${matching.length} most severe. ${summary.sentence}\n`;
+  return `${[...notes.map(statementText), choose].join('\n')}\n${alerts.join('')}${rest}`;
 }
 
 /** Formats an RFC 3339 time for a sentence. */

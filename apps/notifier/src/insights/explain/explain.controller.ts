@@ -67,9 +67,7 @@ function limitMatching(matching: Explanation['matching']): Explanation['matching
 
 function explanationJson(explanation: Explanation): api.Explanation {
   const { nowMs, fingerprint, labels, alert, isFiring, ended, inhibition } = explanation;
-  // If several alerts match, the groups are those of an imaginary alert with only the requested labels.
-  const isAmbiguous = explanation.matching.length > 1;
-  const deliveries = isAmbiguous ? [] : listDeliveries(explanation);
+  const deliveries = listDeliveries(explanation);
   const { lead, notes } = summarize(explanation, deliveries);
   return {
     at: formatRfc3339Millis(nowMs),
@@ -92,7 +90,7 @@ function explanationJson(explanation: Explanation): api.Explanation {
     route: explanation.route,
     inhibitedBy: inhibition,
     silencedBy: explanation.silences.map(silenceJson),
-    groups: isAmbiguous ? [] : explanation.groups.map(groupJson),
+    groups: explanation.groups.map(groupJson),
   };
 }
 

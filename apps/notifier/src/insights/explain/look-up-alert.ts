@@ -40,9 +40,13 @@ export function lookUpAlert(typed: Labels, known: Known, isExact: boolean): Aler
 
 function completeLabels(typed: Labels, known: Known): Omit<AlertLookupResult, 'fingerprint'> {
   const pending = listRuleAlerts(known.rules, 'pending');
-  const isExact = known.alerts.get(fingerprint(typed)) !== undefined || pending.some((one) => hasLabels(typed, one));
-  if (isExact) return { labels: typed, matching: [] };
+  const exact = known.alerts.get(fingerprint(typed));
+  const isExact = exact !== undefined || pending.some((one) => hasLabels(typed, one));
+  // A test alert often has only a name. Once it has resolved, it must not answer for real alerts with that name.
+  const isOldTest = exact !== undefined && isResolved(exact, known.nowMs) && Object.keys(typed).length === 1;
+  if (isExact && !isOldTest) return { labels: typed, matching: [] };
   const matching = findMatching(typed, pending, known);
+  if (isOldTest && matching.every(({ state }) => state === 'resolved')) return { labels: typed, matching: [] };
   const [only] = matching;
   if (only === undefined) return { labels: { ...ruleLabels(known.rules), ...typed }, matching };
   return matching.length === 1 ? { labels: only.labels, matching: [] } : { labels: typed, matching };

@@ -95,8 +95,7 @@ function describeUnequal(name: string, rule: InhibitRule, source: StoredAlert, t
   const values = `that alert has ${describe(sourceValue)}, but this one ${describe(targetValue)}`;
   const cause =
     sourceValue === undefined ? guessDroppingOperation(parseRuleExpression(source), name, "that alert's") : null;
-  const reason = `needs an equal ${name}, and ${values}`;
-  return cause === null ? reason : `${reason}; ${cause}`;
+  return `needs an equal ${name}, and ${cause ?? values}`;
 }
 
 /** Says why a rule lets an alert inhibit the one with these labels. */

@@ -102,12 +102,12 @@ function guessLostLabel(name: string, { droppedByJob, series, expression, receiv
 }
 
 /**
- * Returns, for example, `sum(…) in the alert's rule drops the label team if its series have it`. Null if the expression
+ * Returns, for example, `sum(…) in the alert's rule drops any team label`. Null if the expression
  * is unknown or keeps the label, or if the label is one that rules set themselves, such as `severity`.
  */
 export function guessDroppingOperation(expression: Expression | null, name: string, whose: string): string | null {
   const operation = expression === null || SET_BY_RULES.has(name) ? null : findDroppingOperation(expression, name);
-  return operation && `${operation} in ${whose} rule drops the label ${name} if its series have it`;
+  return operation && `${operation} in ${whose} rule drops any ${name} label`;
 }
 
 /** A list of matchers that fails only because of a lost label. */
