@@ -1,10 +1,14 @@
 import { testSeed } from '@tocsin/common/testing/random-runs';
+import { loadLabelHash } from '@tocsin/labels/label-hash';
 import fc from 'fast-check';
 import { afterAll, expect } from 'vitest';
 import { takeUnhandledErrorLines } from './process';
 
 // A property that fails prints the seed.
 fc.configureGlobal({ seed: testSeed() });
+
+// `DispatchModule` does this for a notifier, but many tests use its parts without it.
+await loadLabelHash();
 
 const { setTimeout } = globalThis;
 
