@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import * as z from 'zod';
-import { count, fields, labels, parseStored, time } from './stored.schema';
+import { checkStored, count, fields, labels, parseStored, time } from './stored.schema';
 
 describe('parseStored', () => {
   const row = z.object({ atMs: time, items: z.array(z.object({ count })) });
@@ -22,6 +22,14 @@ describe('parseStored', () => {
   it.each(['constructor', '__proto__', 'toString', 'then'])('keeps an entry named %s', (name) => {
     expect(Object.entries(parseStored(`{"${name}":"a"}`, labels))).toEqual([[name, 'a']]);
     expect(Object.keys(parseStored(`{"${name}":{}}`, z.record(z.string(), labels)))).toEqual([name]);
+  });
+});
+
+describe('checkStored', () => {
+  it.each([null, { count: 'a' }, { count: -1 }, { count: 1, time: 9e15 }])('reads no item after %j', (invalid) => {
+    const items = Object.defineProperty([invalid], 1, { get: () => expect.unreachable() });
+    const schema = z.object({ items: z.array(z.object({ count, time: time.optional() })) });
+    expect(() => checkStored({ items }, schema)).toThrow(/^items\[0\]/);
   });
 });
 
