@@ -33,6 +33,14 @@ describe('parseYaml', () => {
     ['merge keys, own keys first', '{x: &x {a: 1, b: 1}, y: {<<: *x, b: 2}}', { x: { a: 1, b: 1 }, y: { b: 2, a: 1 } }],
     ['lists of merges, the first first', '{<<: [{a: 1}, {a: 2, b: 3}]}', { a: 1, b: 3 }],
     ['a quoted << as a plain key', '{"<<": 1}', { '<<': 1 }],
+    ['a comment between a key and its value', 'a:\n  b:\n#old\n    new\n  c: 1', { a: { b: 'new', c: 1 } }],
+    [
+      'a blank line and a comment there',
+      'a:\r\n\r\n# old\r\n  new\r\nb:\n\n# old\n  new\nc: 1',
+      { a: 'new', b: 'new', c: 1 },
+    ],
+    ['a comment between a dash and its value', '-\n#old\n  a\n- b', ['a', 'b']],
+    ['a comment in the first column of {…}', 'a: {\n  b: 1\n#  c: 2\n}', { a: { b: 1 } }],
     ['the first document only', 'a: 1\n---\na: [', { a: 1 }],
     [
       'quoted texts that go on in the column of their key',
