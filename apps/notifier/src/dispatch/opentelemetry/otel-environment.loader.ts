@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { getNumberFromEnv, getStringFromEnv, getStringListFromEnv, parseKeyPairsIntoRecord } from '@opentelemetry/core';
-import { detectResources, envDetector, type Resource } from '@opentelemetry/resources';
+import { type Resource, resourceFromAttributes } from '@opentelemetry/resources';
 import type { BatchSpanProcessorOptions, SpanLimits } from '@opentelemetry/sdk-trace';
 import { describeError, type Log } from '@tocsin/common/log/log';
 import { hasEntries } from '@tocsin/common/records';
@@ -24,6 +24,9 @@ const DEFAULT_EXPORT_LIMIT_MS = 60_000;
 
 /** Node.js fires a timer with a longer delay immediately. */
 const MAX_INTEGER = 2 ** 31 - 1;
+
+/** Source: RFC 9110, `token`. */
+const HEADER_NAME = /^[!#$%&'*+.^`|~\w-]+$/;
 
 const PAIRS = 'name=value pairs that are percent-encoded and separated by commas';
 
@@ -52,12 +55,7 @@ export class OtelEnvironment {
 
   /** Returns the attributes in `OTEL_RESOURCE_ATTRIBUTES`. */
   readResource(): Resource {
-    const name = 'OTEL_RESOURCE_ATTRIBUTES';
-    const resource = detectResources({ detectors: [envDetector] });
-    // The SDK silently drops the whole list if one entry is invalid.
-    const [firstKey = ''] = readText(name).split('=', 1);
-    if (firstKey !== '' && !(firstKey.trim() in resource.attributes)) this.warn(name, PAIRS);
-    return resource;
+    return resourceFromAttributes(Object.fromEntries(this.readPairs('OTEL_RESOURCE_ATTRIBUTES')));
   }
 
   /** Returns how spans are queued and batched. */
@@ -118,13 +116,21 @@ export class OtelEnvironment {
   private readHeaders(): TracingConfig['headers'] {
     const name = chooseVariable('HEADERS');
     const headers: Record<string, HeaderValues> = {};
-    for (const entry of getStringListFromEnv(name) ?? []) {
-      // The SDK would cut a value at a semicolon, but Alertmanager sends all of it.
-      const [pair] = Object.entries(parseKeyPairsIntoRecord(entry.replaceAll(';', '%3B')));
-      if (pair === undefined) this.warn(name, PAIRS);
-      else headers[pair[0]] = { values: [], secrets: [new Secret(pair[1])], files: [] };
+    for (const [header, value] of this.readPairs(name)) {
+      if (HEADER_NAME.test(header)) headers[header] = { values: [], secrets: [new Secret(value)], files: [] };
+      else this.warn(name, 'valid names of HTTP headers');
     }
     return headers;
+  }
+
+  /** Returns the valid pairs of a list, like Alertmanager. The SDK's `envDetector` drops all if one is invalid. */
+  private readPairs(name: string): [string, string][] {
+    return (getStringListFromEnv(name) ?? []).flatMap((entry) => {
+      // The SDK would cut a value at a semicolon, but Alertmanager sends all of it.
+      const pairs = Object.entries(parseKeyPairsIntoRecord(entry.replaceAll(';', '%3B')));
+      if (pairs.length === 0) this.warn(name, PAIRS);
+      return pairs;
+    });
   }
 
   private readChoice(name: string, choices: readonly string[]): string | undefined {

@@ -67,15 +67,23 @@ describe('OtelEnvironment', () => {
   it.each([
     ['ENDPOINT', 'hush:4318'],
     ['HEADERS', 'x-key: hush'],
+    ['HEADERS', 'x-key: hush=='],
+    ['HEADERS', 'x-key=hush%'],
     ['COMPRESSION', 'zstd'],
     ['TIMEOUT', '10s'],
     ['OTEL_BSP_MAX_EXPORT_BATCH_SIZE', '0'],
-    ['OTEL_RESOURCE_ATTRIBUTES', 'a=b,hush'],
+    ['OTEL_RESOURCE_ATTRIBUTES', 'hush'],
   ])('ignores %s=%s, and names only the variable in its warning', (name, value) => {
     const defaults = read({});
     const settings = read({ [name]: value });
     const warning = { variable: expect.stringContaining(name), expected: expect.not.stringContaining('hush') };
     expect(settings).toEqual({ ...defaults, warnings: [warning] });
+  });
+
+  it('keeps the valid entries of a list', () => {
+    const { headers, attributes } = read({ HEADERS: 'a b=1,key=2', OTEL_RESOURCE_ATTRIBUTES: 'team=db,x,query=a=b' });
+    expect(Object.keys(headers)).toEqual(['key']);
+    expect(attributes).toEqual({ team: 'db', query: 'a=b' });
   });
 
   it('ignores a certificate that is missing, but keeps TLS on', () => {
