@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { decodeMessage, splitMessages } from './decode-message';
-import { MetricSchema } from './generated/metrics_pb';
+import { decodeItems, decodeMessage, splitMessages } from './decode-message';
+import { FamilyMetricsSchema, MetricSchema, SeriesMetadataV2Schema } from './generated/metrics_pb';
 import { type WireField, wireFile, wireMessage } from './testing/wire-bytes';
 import { WireError } from './wire-cursor';
 
@@ -26,10 +26,15 @@ describe('decodeMessage', () => {
   });
 
   it.each<[string, WireField]>([
-    ['nested messages', [7, Buffer.alloc(1_200_000, wireMessage([[3, []]]))]],
-    ['packed numbers', histogram([13, new Uint8Array(600_000)])],
+    ['nested messages', [7, Buffer.alloc(2_200_000, wireMessage([[3, []]]))]],
+    ['packed numbers', histogram([13, new Uint8Array(1_100_000)])],
   ])('counts %s toward one limit for the whole message', (_, field) => {
-    expect(() => decode(field, field)).toThrow('a message has more than 1000000 values');
+    expect(() => decode(field, field)).toThrow('a message has more than 2100000 values');
+  });
+
+  it('reads the metadata of a series with as many samples as remote write allows', () => {
+    const series = Buffer.concat([Buffer.alloc(2 * 2_000_000, wireMessage([[2, []]])), wireMessage([[5, [[1, 2]]]])]);
+    expect(decodeMessage(SeriesMetadataV2Schema, series).metadata?.type).toBe(2);
   });
 
   it('throws only its own error for random bytes', () => {
@@ -42,6 +47,22 @@ describe('decodeMessage', () => {
         }
       }),
     );
+  });
+});
+
+describe('decodeItems', () => {
+  const decodeMetrics = (...fields: WireField[]) =>
+    decodeItems(FamilyMetricsSchema.field.metrics, MetricSchema, wireMessage(fields));
+
+  it('yields an item before it reads the next one', () => {
+    const metrics = decodeMetrics([1, 'up'], [4, [[6, 5]]], [4, 0]);
+    expect(metrics.next().value).toMatchObject({ timeMs: 5n });
+    expect(() => metrics.next()).toThrow('field FamilyMetrics.metrics has wire type 0, expected 2');
+  });
+
+  it('applies the limit on values to each item', () => {
+    const large: WireField = [4, Buffer.alloc(2 * 1_100_000, wireMessage([[15, 0]]))];
+    expect([...decodeMetrics(large, large)]).toHaveLength(2);
   });
 });
 

@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file metrics.proto.
  */
 export const file_metrics: GenFile = /*@__PURE__*/
-  fileDesc("Cg1tZXRyaWNzLnByb3RvEgdtZXRyaWNzIiYKBFNwYW4SDgoGb2Zmc2V0GAEgASgREg4KBmxlbmd0aBgCIAEoDSIkCgVMYWJlbBIMCgRuYW1lGAEgASgJEg0KBXZhbHVlGAIgASgJIhYKBVZhbHVlEg0KBXZhbHVlGAEgASgBIisKCFF1YW50aWxlEhAKCHF1YW50aWxlGAEgASgBEg0KBXZhbHVlGAIgASgBIksKB1N1bW1hcnkSDQoFY291bnQYASABKAQSCwoDc3VtGAIgASgBEiQKCXF1YW50aWxlcxgDIAMoCzIRLm1ldHJpY3MuUXVhbnRpbGUiVgoGQnVja2V0Eg0KBWNvdW50GAEgASgEEhMKC3VwcGVyX2JvdW5kGAIgASgBEhgKC2NvdW50X2Zsb2F0GAQgASgBSACIAQFCDgoMX2NvdW50X2Zsb2F0IpwDChBFeHBvc2VkSGlzdG9ncmFtEg0KBWNvdW50GAEgASgEEgsKA3N1bRgCIAEoARIgCgdidWNrZXRzGAMgAygLMg8ubWV0cmljcy5CdWNrZXQSGAoLY291bnRfZmxvYXQYBCABKAFIAIgBARIOCgZzY2hlbWEYBSABKBESFgoOemVyb190aHJlc2hvbGQYBiABKAESEgoKemVyb19jb3VudBgHIAEoBBIdChB6ZXJvX2NvdW50X2Zsb2F0GAggASgBSAGIAQESJQoObmVnYXRpdmVfc3BhbnMYCSADKAsyDS5tZXRyaWNzLlNwYW4SFwoPbmVnYXRpdmVfZGVsdGFzGAogAygSEhcKD25lZ2F0aXZlX2NvdW50cxgLIAMoARIlCg5wb3NpdGl2ZV9zcGFucxgMIAMoCzINLm1ldHJpY3MuU3BhbhIXCg9wb3NpdGl2ZV9kZWx0YXMYDSADKBISFwoPcG9zaXRpdmVfY291bnRzGA4gAygBQg4KDF9jb3VudF9mbG9hdEITChFfemVyb19jb3VudF9mbG9hdCL8AQoGTWV0cmljEh4KBmxhYmVscxgBIAMoCzIOLm1ldHJpY3MuTGFiZWwSHQoFZ2F1Z2UYAiABKAsyDi5tZXRyaWNzLlZhbHVlEh8KB2NvdW50ZXIYAyABKAsyDi5tZXRyaWNzLlZhbHVlEiEKB3N1bW1hcnkYBCABKAsyEC5tZXRyaWNzLlN1bW1hcnkSHwoHdW50eXBlZBgFIAEoCzIOLm1ldHJpY3MuVmFsdWUSFAoHdGltZV9tcxgGIAEoA0gAiAEBEiwKCWhpc3RvZ3JhbRgHIAEoCzIZLm1ldHJpY3MuRXhwb3NlZEhpc3RvZ3JhbUIKCghfdGltZV9tcyJDCgZGYW1pbHkSDAoEbmFtZRgBIAEoCRIMCgRoZWxwGAIgASgJEgwKBHR5cGUYAyABKAUSDwoHbWV0cmljcxgEIAMoDCK7AwoQV3JpdHRlbkhpc3RvZ3JhbRINCgVjb3VudBgBIAEoBBIYCgtjb3VudF9mbG9hdBgCIAEoAUgAiAEBEhAKCHN1bV9iaXRzGAMgASgGEg4KBnNjaGVtYRgEIAEoERIWCg56ZXJvX3RocmVzaG9sZBgFIAEoARISCgp6ZXJvX2NvdW50GAYgASgEEh0KEHplcm9fY291bnRfZmxvYXQYByABKAFIAYgBARIlCg5uZWdhdGl2ZV9zcGFucxgIIAMoCzINLm1ldHJpY3MuU3BhbhIXCg9uZWdhdGl2ZV9kZWx0YXMYCSADKBISFwoPbmVnYXRpdmVfY291bnRzGAogAygBEiUKDnBvc2l0aXZlX3NwYW5zGAsgAygLMg0ubWV0cmljcy5TcGFuEhcKD3Bvc2l0aXZlX2RlbHRhcxgMIAMoEhIXCg9wb3NpdGl2ZV9jb3VudHMYDSADKAESEgoKcmVzZXRfaGludBgOIAEoBRIPCgd0aW1lX21zGA8gASgDEhUKDWN1c3RvbV9ib3VuZHMYECADKAFCDgoMX2NvdW50X2Zsb2F0QhMKEV96ZXJvX2NvdW50X2Zsb2F0IkQKCk1ldGFkYXRhVjESDAoEdHlwZRgBIAEoBRIMCgRuYW1lGAIgASgJEgwKBGhlbHAYBCABKAkSDAoEdW5pdBgFIAEoCSItCgZTYW1wbGUSEgoKdmFsdWVfYml0cxgBIAEoBhIPCgd0aW1lX21zGAIgASgDIkwKCFNlcmllc1YxEh4KBmxhYmVscxgBIAMoCzIOLm1ldHJpY3MuTGFiZWwSIAoHc2FtcGxlcxgCIAMoCzIPLm1ldHJpY3MuU2FtcGxlIlUKCVJlcXVlc3RWMRIhCgZzZXJpZXMYASADKAsyES5tZXRyaWNzLlNlcmllc1YxEiUKCG1ldGFkYXRhGAMgAygLMhMubWV0cmljcy5NZXRhZGF0YVYxIkMKElNlcmllc0hpc3RvZ3JhbXNWMRItCgpoaXN0b2dyYW1zGAQgAygLMhkubWV0cmljcy5Xcml0dGVuSGlzdG9ncmFtIj4KCk1ldGFkYXRhVjISDAoEdHlwZRgBIAEoBRIQCghoZWxwX3JlZhgDIAEoDRIQCgh1bml0X3JlZhgEIAEoDSJDChJTZXJpZXNIaXN0b2dyYW1zVjISLQoKaGlzdG9ncmFtcxgDIAMoCzIZLm1ldHJpY3MuV3JpdHRlbkhpc3RvZ3JhbSI5ChBTZXJpZXNNZXRhZGF0YVYyEiUKCG1ldGFkYXRhGAUgASgLMhMubWV0cmljcy5NZXRhZGF0YVYyYgZwcm90bzM");
+  fileDesc("Cg1tZXRyaWNzLnByb3RvEgdtZXRyaWNzIiYKBFNwYW4SDgoGb2Zmc2V0GAEgASgREg4KBmxlbmd0aBgCIAEoDSIkCgVMYWJlbBIMCgRuYW1lGAEgASgJEg0KBXZhbHVlGAIgASgJIhYKBVZhbHVlEg0KBXZhbHVlGAEgASgBIisKCFF1YW50aWxlEhAKCHF1YW50aWxlGAEgASgBEg0KBXZhbHVlGAIgASgBIksKB1N1bW1hcnkSDQoFY291bnQYASABKAQSCwoDc3VtGAIgASgBEiQKCXF1YW50aWxlcxgDIAMoCzIRLm1ldHJpY3MuUXVhbnRpbGUiVgoGQnVja2V0Eg0KBWNvdW50GAEgASgEEhMKC3VwcGVyX2JvdW5kGAIgASgBEhgKC2NvdW50X2Zsb2F0GAQgASgBSACIAQFCDgoMX2NvdW50X2Zsb2F0IpwDChBFeHBvc2VkSGlzdG9ncmFtEg0KBWNvdW50GAEgASgEEgsKA3N1bRgCIAEoARIgCgdidWNrZXRzGAMgAygLMg8ubWV0cmljcy5CdWNrZXQSGAoLY291bnRfZmxvYXQYBCABKAFIAIgBARIOCgZzY2hlbWEYBSABKBESFgoOemVyb190aHJlc2hvbGQYBiABKAESEgoKemVyb19jb3VudBgHIAEoBBIdChB6ZXJvX2NvdW50X2Zsb2F0GAggASgBSAGIAQESJQoObmVnYXRpdmVfc3BhbnMYCSADKAsyDS5tZXRyaWNzLlNwYW4SFwoPbmVnYXRpdmVfZGVsdGFzGAogAygSEhcKD25lZ2F0aXZlX2NvdW50cxgLIAMoARIlCg5wb3NpdGl2ZV9zcGFucxgMIAMoCzINLm1ldHJpY3MuU3BhbhIXCg9wb3NpdGl2ZV9kZWx0YXMYDSADKBISFwoPcG9zaXRpdmVfY291bnRzGA4gAygBQg4KDF9jb3VudF9mbG9hdEITChFfemVyb19jb3VudF9mbG9hdCL8AQoGTWV0cmljEh4KBmxhYmVscxgBIAMoCzIOLm1ldHJpY3MuTGFiZWwSHQoFZ2F1Z2UYAiABKAsyDi5tZXRyaWNzLlZhbHVlEh8KB2NvdW50ZXIYAyABKAsyDi5tZXRyaWNzLlZhbHVlEiEKB3N1bW1hcnkYBCABKAsyEC5tZXRyaWNzLlN1bW1hcnkSHwoHdW50eXBlZBgFIAEoCzIOLm1ldHJpY3MuVmFsdWUSFAoHdGltZV9tcxgGIAEoA0gAiAEBEiwKCWhpc3RvZ3JhbRgHIAEoCzIZLm1ldHJpY3MuRXhwb3NlZEhpc3RvZ3JhbUIKCghfdGltZV9tcyIyCgZGYW1pbHkSDAoEbmFtZRgBIAEoCRIMCgRoZWxwGAIgASgJEgwKBHR5cGUYAyABKAUiMQoNRmFtaWx5TWV0cmljcxIgCgdtZXRyaWNzGAQgAygLMg8ubWV0cmljcy5NZXRyaWMiuwMKEFdyaXR0ZW5IaXN0b2dyYW0SDQoFY291bnQYASABKAQSGAoLY291bnRfZmxvYXQYAiABKAFIAIgBARIQCghzdW1fYml0cxgDIAEoBhIOCgZzY2hlbWEYBCABKBESFgoOemVyb190aHJlc2hvbGQYBSABKAESEgoKemVyb19jb3VudBgGIAEoBBIdChB6ZXJvX2NvdW50X2Zsb2F0GAcgASgBSAGIAQESJQoObmVnYXRpdmVfc3BhbnMYCCADKAsyDS5tZXRyaWNzLlNwYW4SFwoPbmVnYXRpdmVfZGVsdGFzGAkgAygSEhcKD25lZ2F0aXZlX2NvdW50cxgKIAMoARIlCg5wb3NpdGl2ZV9zcGFucxgLIAMoCzINLm1ldHJpY3MuU3BhbhIXCg9wb3NpdGl2ZV9kZWx0YXMYDCADKBISFwoPcG9zaXRpdmVfY291bnRzGA0gAygBEhIKCnJlc2V0X2hpbnQYDiABKAUSDwoHdGltZV9tcxgPIAEoAxIVCg1jdXN0b21fYm91bmRzGBAgAygBQg4KDF9jb3VudF9mbG9hdEITChFfemVyb19jb3VudF9mbG9hdCJECgpNZXRhZGF0YVYxEgwKBHR5cGUYASABKAUSDAoEbmFtZRgCIAEoCRIMCgRoZWxwGAQgASgJEgwKBHVuaXQYBSABKAkiLQoGU2FtcGxlEhIKCnZhbHVlX2JpdHMYASABKAYSDwoHdGltZV9tcxgCIAEoAyJMCghTZXJpZXNWMRIeCgZsYWJlbHMYASADKAsyDi5tZXRyaWNzLkxhYmVsEiAKB3NhbXBsZXMYAiADKAsyDy5tZXRyaWNzLlNhbXBsZSJVCglSZXF1ZXN0VjESIQoGc2VyaWVzGAEgAygLMhEubWV0cmljcy5TZXJpZXNWMRIlCghtZXRhZGF0YRgDIAMoCzITLm1ldHJpY3MuTWV0YWRhdGFWMSJDChJTZXJpZXNIaXN0b2dyYW1zVjESLQoKaGlzdG9ncmFtcxgEIAMoCzIZLm1ldHJpY3MuV3JpdHRlbkhpc3RvZ3JhbSI+CgpNZXRhZGF0YVYyEgwKBHR5cGUYASABKAUSEAoIaGVscF9yZWYYAyABKA0SEAoIdW5pdF9yZWYYBCABKA0iQwoSU2VyaWVzSGlzdG9ncmFtc1YyEi0KCmhpc3RvZ3JhbXMYAyADKAsyGS5tZXRyaWNzLldyaXR0ZW5IaXN0b2dyYW0iOQoQU2VyaWVzTWV0YWRhdGFWMhIlCghtZXRhZGF0YRgFIAEoCzITLm1ldHJpY3MuTWV0YWRhdGFWMmIGcHJvdG8z");
 
 /**
  * A run of buckets in a native histogram. `offset` is the gap after the previous run.
@@ -306,13 +306,6 @@ export type Family = Message<"metrics.Family"> & {
    * @generated from field: int32 type = 3;
    */
   type: number;
-
-  /**
-   * Encoded `Metric` messages, which are decoded one by one so that a large family doesn't block the event loop.
-   *
-   * @generated from field: repeated bytes metrics = 4;
-   */
-  metrics: Uint8Array[];
 };
 
 /**
@@ -321,6 +314,25 @@ export type Family = Message<"metrics.Family"> & {
  */
 export const FamilySchema: GenMessage<Family> = /*@__PURE__*/
   messageDesc(file_metrics, 8);
+
+/**
+ * The rest of a `Family`. Its metrics are decoded one by one, so that a large family doesn't block the event loop.
+ *
+ * @generated from message metrics.FamilyMetrics
+ */
+export type FamilyMetrics = Message<"metrics.FamilyMetrics"> & {
+  /**
+   * @generated from field: repeated metrics.Metric metrics = 4;
+   */
+  metrics: Metric[];
+};
+
+/**
+ * Describes the message metrics.FamilyMetrics.
+ * Use `create(FamilyMetricsSchema)` to create a new message.
+ */
+export const FamilyMetricsSchema: GenMessage<FamilyMetrics> = /*@__PURE__*/
+  messageDesc(file_metrics, 9);
 
 /**
  * A native histogram in remote write 1.0 and 2.0. Source: `prometheus.Histogram`.
@@ -416,7 +428,7 @@ export type WrittenHistogram = Message<"metrics.WrittenHistogram"> & {
  * Use `create(WrittenHistogramSchema)` to create a new message.
  */
 export const WrittenHistogramSchema: GenMessage<WrittenHistogram> = /*@__PURE__*/
-  messageDesc(file_metrics, 9);
+  messageDesc(file_metrics, 10);
 
 /**
  * Source: `prometheus.MetricMetadata`.
@@ -450,7 +462,7 @@ export type MetadataV1 = Message<"metrics.MetadataV1"> & {
  * Use `create(MetadataV1Schema)` to create a new message.
  */
 export const MetadataV1Schema: GenMessage<MetadataV1> = /*@__PURE__*/
-  messageDesc(file_metrics, 10);
+  messageDesc(file_metrics, 11);
 
 /**
  * @generated from message metrics.Sample
@@ -472,7 +484,7 @@ export type Sample = Message<"metrics.Sample"> & {
  * Use `create(SampleSchema)` to create a new message.
  */
 export const SampleSchema: GenMessage<Sample> = /*@__PURE__*/
-  messageDesc(file_metrics, 11);
+  messageDesc(file_metrics, 12);
 
 /**
  * @generated from message metrics.SeriesV1
@@ -494,7 +506,7 @@ export type SeriesV1 = Message<"metrics.SeriesV1"> & {
  * Use `create(SeriesV1Schema)` to create a new message.
  */
 export const SeriesV1Schema: GenMessage<SeriesV1> = /*@__PURE__*/
-  messageDesc(file_metrics, 12);
+  messageDesc(file_metrics, 13);
 
 /**
  * Source: `prometheus.WriteRequest`.
@@ -520,7 +532,7 @@ export type RequestV1 = Message<"metrics.RequestV1"> & {
  * Use `create(RequestV1Schema)` to create a new message.
  */
 export const RequestV1Schema: GenMessage<RequestV1> = /*@__PURE__*/
-  messageDesc(file_metrics, 13);
+  messageDesc(file_metrics, 14);
 
 /**
  * The histograms of `prometheus.TimeSeries`.
@@ -539,7 +551,7 @@ export type SeriesHistogramsV1 = Message<"metrics.SeriesHistogramsV1"> & {
  * Use `create(SeriesHistogramsV1Schema)` to create a new message.
  */
 export const SeriesHistogramsV1Schema: GenMessage<SeriesHistogramsV1> = /*@__PURE__*/
-  messageDesc(file_metrics, 14);
+  messageDesc(file_metrics, 15);
 
 /**
  * The references are indexes of symbols. Source: `io.prometheus.write.v2.Metadata`.
@@ -568,7 +580,7 @@ export type MetadataV2 = Message<"metrics.MetadataV2"> & {
  * Use `create(MetadataV2Schema)` to create a new message.
  */
 export const MetadataV2Schema: GenMessage<MetadataV2> = /*@__PURE__*/
-  messageDesc(file_metrics, 15);
+  messageDesc(file_metrics, 16);
 
 /**
  * The histograms of `io.prometheus.write.v2.TimeSeries`.
@@ -587,7 +599,7 @@ export type SeriesHistogramsV2 = Message<"metrics.SeriesHistogramsV2"> & {
  * Use `create(SeriesHistogramsV2Schema)` to create a new message.
  */
 export const SeriesHistogramsV2Schema: GenMessage<SeriesHistogramsV2> = /*@__PURE__*/
-  messageDesc(file_metrics, 16);
+  messageDesc(file_metrics, 17);
 
 /**
  * The metadata of `io.prometheus.write.v2.TimeSeries`. Reading it must not decode the histograms, which have a budget.
@@ -606,5 +618,5 @@ export type SeriesMetadataV2 = Message<"metrics.SeriesMetadataV2"> & {
  * Use `create(SeriesMetadataV2Schema)` to create a new message.
  */
 export const SeriesMetadataV2Schema: GenMessage<SeriesMetadataV2> = /*@__PURE__*/
-  messageDesc(file_metrics, 17);
+  messageDesc(file_metrics, 18);
 
