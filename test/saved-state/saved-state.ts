@@ -32,6 +32,12 @@ const ADDED_FIELDS: ReadonlySet<string> = new Set([
   'unfinished',
   'deferred',
   'missedRecipients',
+  'messageId',
+  // The request that a program did not accept.
+  ...['groupId', 'request', 'body', 'totalBytes', 'isTruncated', 'isRedacted'],
+  // The keys in that request's body, which is stored as text.
+  ...['version', 'status', 'startsAt', 'endsAt', 'notification_reason'],
+  ...['commonLabels', 'commonAnnotations', 'externalURL', 'truncatedAlerts'],
 ]);
 
 /** Names of optional fields that all versions write, and that the recorded states happen to lack. */
