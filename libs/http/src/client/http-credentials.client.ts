@@ -56,6 +56,9 @@ async function buildAuthorization(
   if (oauth2 && oauth2Token) {
     const token = await oauth2Token();
     secrets.push(token);
+    if (oauth2.signedGrant === null) {
+      secrets.push(await resolveSecret(oauth2.clientSecret, oauth2.clientSecretFile, 'oauth2 client secret'));
+    }
     return `Bearer ${token}`;
   }
   const inUrl = url && getUrlBasicCredentials(url);

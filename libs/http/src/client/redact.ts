@@ -1,5 +1,6 @@
 import { descending } from '@tocsin/common/order';
-import { tryDecodeUriComponent } from '@tocsin/go/net/url';
+import { escapeJson } from '@tocsin/go/encoding/json';
+import { queryEscape, tryDecodeUriComponent } from '@tocsin/go/net/url';
 import { quoteMeta } from '@tocsin/go/text/quote';
 
 const HIDDEN = '<redacted>';
@@ -41,9 +42,10 @@ function toWordPattern(secret: string): RegExp {
   );
 }
 
-/** Lists the encodings in which a server may echo a secret. */
+/** Lists the encodings in which a request may contain a secret, or a server may echo it. */
 function spellings(secret: string): string[] {
-  return [secret, encodeURIComponent(secret.toWellFormed()), JSON.stringify(secret).slice(1, -1)];
+  const json = JSON.stringify(secret).slice(1, -1);
+  return [secret, encodeURIComponent(secret.toWellFormed()), queryEscape(secret), json, escapeJson(json)];
 }
 
 /** Lists the parts of a URL that may be secret: its credentials, path, and query, both whole and in segments. */

@@ -1,7 +1,6 @@
 import { StringDecoder } from 'node:string_decoder';
 import type { WebhookRequest } from '@tocsin/api/receivers';
 import { isSecretName } from '@tocsin/config/secret';
-import { escapeJson } from '@tocsin/go/encoding/json';
 import { decodePercent, redact } from '@tocsin/http/client/redact';
 import type { Notification } from '../../storage/notifications/integration';
 import type { RequestBody } from './sender';
@@ -18,8 +17,7 @@ export function redactRequest(messageId: string, body: RequestBody, secrets: rea
   // A secret that is cut in two isn't recognized, so this reads beyond the limit and drops that margin afterward.
   const margin = MAX_ESCAPE_LENGTH * Math.max(0, ...secrets.map((secret) => Buffer.byteLength(secret)));
   const start = readStart(body, MAX_BODY_BYTES + margin);
-  const goSpellings = secrets.map((secret) => escapeJson(JSON.stringify(secret)).slice(1, -1));
-  const redacted = redact(start, [...secrets, ...goSpellings]);
+  const redacted = redact(start, secrets);
   const isWhole = totalBytes <= MAX_BODY_BYTES + margin;
   const safe = isWhole ? redacted : redacted.substring(0, redacted.length - margin);
   const kept = readStart(safe, MAX_BODY_BYTES);
