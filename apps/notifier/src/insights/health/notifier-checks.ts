@@ -81,7 +81,7 @@ function describeReloadError({ location }: FailedReload): string {
 export interface DeliveryFacts {
   /** The number of notifications that Tocsin has given up on, and that no one has retried or dismissed. */
   readonly failed: number;
-  /** Whether retrying them would send anything. */
+  /** Whether a retry is known to send something. After a flood, not all of them are checked. */
   readonly canRetry: boolean;
   /** The integrations that have notifications waiting after a failed attempt, with the error of that attempt. */
   readonly retrying: readonly { readonly integration: string; readonly error: string }[];
@@ -101,7 +101,7 @@ export function checkNotifications(facts: DeliveryFacts | null): CheckResult {
   if (failed > 0) {
     const detail = facts.canRetry
       ? ['Tocsin has stopped retrying. Fix the receiver, and then retry or dismiss the notifications.']
-      : ['Nothing is left to send. Fix the receiver, and then dismiss the notifications.'];
+      : ['Fix the receiver, and then dismiss the notifications that have nothing left to send.'];
     findings.push({ status: 'warning', title: `${formatCount(failed, 'notification')} failed`, detail });
   }
   const [first] = retrying;
