@@ -1,8 +1,10 @@
 import type { FailedNotificationDetail, FailedNotifications } from '@tocsin/api/receivers';
 import { getMessageId, type TimelinePage } from '@tocsin/api/timeline';
 import { tocsin } from '@tocsin/cli/testing/fake-server';
+import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Started } from '../support/started';
+import { TempDirectory } from '../support/temp-directory';
 import { SIGNING_SECRET } from '../support/webhook-sink';
 import { apiLeaks } from './support/leaks';
 import { SignedRun } from './support/signed-run';
@@ -57,6 +59,15 @@ describe('a request that a webhook did not accept', () => {
     expect((await cli('timeline', '--kind=delivered')).out).toContain(peer.requests[1]?.headers['webhook-id']);
   });
 
+  it('has its ID in the timeline even if it was a test', async () => {
+    const { run, peer, get, cli } = await start(200);
+    run.status = 400;
+    await cli('receivers', 'test', 'team');
+    await run.notifier.pass(1_000);
+    const { events } = await get<TimelinePage>('timeline?kind=attempt');
+    expect(events.map(getMessageId)).toEqual([peer.requests[1]?.headers['webhook-id']]);
+  });
+
   it('is stored without known secrets and signed links, and no other endpoint returns it', async () => {
     const password = 'one&two';
     const payload = { link: '{{ .AcknowledgeURL }}', password, signing: SIGNING_SECRET, own: '{{ "CAN" }}ARY' };
@@ -69,6 +80,22 @@ describe('a request that a webhook did not accept', () => {
     expect(await apiLeaks(notifier, 'a')).toEqual([]);
   });
 
+  it("has no OAuth secret from a file in Go's escapes, and neither has an error that echoes it", async () => {
+    const provider = await started.add(HttpPeer.start());
+    provider.answer = (_, response) =>
+      void response.writeHead(200, { 'content-type': 'application/json' }).end('{"access_token":"granted"}');
+    const secret = 'CANARY& (1)';
+    const file = (await started.add(new TempDirectory())).write('secret', secret);
+    const oauth2 = { client_id: 'me', client_secret_file: file, token_url: provider.origin() };
+    const payload = { json: secret, url: `{{ urlquery "${secret}" }}` };
+    const { run, notifier, peer, readFailure } = await start(200, { payload, http_config: { oauth2 } });
+    peer.answer = ({ body }, response) => void response.writeHead(400).end(body);
+    await run.post('b', HOUR_MS);
+    await notifier.pass(5 * MINUTE_MS);
+    const redacted = expect.stringContaining('{"json":"<redacted>","url":"<redacted>"}');
+    expect(await readFailure()).toMatchObject({ error: redacted, request: { body: redacted } });
+  });
+
   it('is cut off and marked if it is large', async () => {
     const { peer, readFailure, cli } = await start(400, {}, { text: 'x'.repeat(100_000) });
     const { out, err } = await cli('failed-notifications', 'show', (await readFailure()).id);
@@ -77,7 +104,7 @@ describe('a request that a webhook did not accept', () => {
     expect(err).toContain(`the body is cut off; the request had ${body.length} bytes`);
   });
 
-  it('makes room for newer ones at the total limit', async () => {
+  it('makes room for newer ones at the total limit, but not only for those that are still retried', async () => {
     const { run, notifier, listRows } = await start(200);
     await notifier.reload(run.configWith({}).replace('"group_wait"', '"group_by":["alertname"],"group_wait"'));
     run.status = 400;
@@ -86,6 +113,12 @@ describe('a request that a webhook did not accept', () => {
       await notifier.pass(MINUTE_MS);
     }
     expect(listRows()).toHaveLength(256);
+    run.status = 500;
+    await notifier.fire(Array.from({ length: 256 }, (_, index) => `retried${index}`));
+    await notifier.pass(3_000);
+    const rejected = listRows().filter(({ value }) => !value.includes('retried'));
+    expect(rejected.length).toBeGreaterThanOrEqual(128);
+    expect(rejected.length).toBeLessThan(256);
   });
 });
 
@@ -105,6 +138,19 @@ describe('retrying a failed notification', () => {
     }
     expect(await readFailure()).toMatchObject({ canRetry: false, request: { isTruncated: false } });
     expect((await cli('status')).out).not.toContain('retry');
+  });
+
+  it('is not advised after a flood of alerts that have all been silenced', async () => {
+    const { run, notifier, cli } = await start(200);
+    await notifier.reload(run.configWith({}).replace('"group_wait"', '"group_by":["id"],"group_wait"'));
+    run.status = 400;
+    const alerts = Array.from({ length: 257 }, (_, id) => ({ labels: { alertname: 'a', id: String(id) } }));
+    await notifier.request('POST', '/api/v2/alerts', alerts);
+    await notifier.pass(MINUTE_MS);
+    await notifier.silence({ alertname: 'a' });
+    const { out } = await cli('status');
+    expect(out).toContain('257 notifications failed');
+    expect(out).not.toContain('retry');
   });
 
   it('sends a rejected resolved notification again', async () => {

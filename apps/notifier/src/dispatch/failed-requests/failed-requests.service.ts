@@ -101,11 +101,13 @@ export class FailedRequestsService {
 
   private async planWrites(addedById: ReadonlyMap<string, FailedRequest>): Promise<RowWrite<FailedRequest>[]> {
     const others = [...this.store.values()].filter((row) => !addedById.has(toFailedRequestId(row)));
-    const wanted = [...(await this.filterCurrent(others)), ...addedById.values()];
+    const rows = [...others, ...addedById.values()];
+    const { pending, listed } = await this.findCurrent(rows);
+    const wanted = [...others.filter((row) => pending.has(row) || listed.has(row)), ...addedById.values()];
     const kept = new Set(wanted);
-    for (const row of listSurplus(wanted)) kept.delete(row);
+    for (const row of listSurplus(wanted, listed)) kept.delete(row);
     const writes: RowWrite<FailedRequest>[] = [];
-    for (const row of [...others, ...addedById.values()]) {
+    for (const row of rows) {
       const id = toFailedRequestId(row);
       if (!kept.has(row)) writes.push({ kind: 'delete', id });
       else if (addedById.has(id))
@@ -114,13 +116,13 @@ export class FailedRequestsService {
     return writes;
   }
 
-  /** Returns the rows whose notifications are still pending, or are listed as failed. */
-  private async filterCurrent(rows: readonly FailedRequest[]): Promise<FailedRequest[]> {
-    if (rows.length === 0) return [];
+  /** Returns the rows whose notifications are still pending, and those whose notifications are listed as failed. */
+  private async findCurrent(rows: readonly FailedRequest[]): Promise<Record<'pending' | 'listed', Set<FailedRequest>>> {
     const { records } = await this.records.load(unique(rows.map(({ groupId }) => groupId)));
-    return rows.filter(({ groupId, integration, sequence }) => {
-      const record = records.get(groupId)?.get(integration);
-      return record?.pending?.sequence === sequence || record?.lastFailed?.sequence === sequence;
-    });
+    const getRecord = ({ groupId, integration }: FailedRequest) => records.get(groupId)?.get(integration);
+    return {
+      pending: new Set(rows.filter((row) => getRecord(row)?.pending?.sequence === row.sequence)),
+      listed: new Set(rows.filter((row) => getRecord(row)?.lastFailed?.sequence === row.sequence)),
+    };
   }
 }
