@@ -69,6 +69,19 @@ describe('Prometheus as the evaluator', () => {
     expect(await lookUp(labels)).toMatchObject({ rules: queries.map((query) => ({ query })) });
   });
 
+  it('works behind a proxy that forbids other paths, and notices when it allows one more', async () => {
+    const allowed: Record<string, object> = { 'api/v1/rules': RULES };
+    const get: Evaluator['get'] = async (path) => {
+      const data = allowed[path.split('?')[0] ?? ''];
+      if (data === undefined) return { kind: 'failed', reason: 'status 403', isRejected: true };
+      return { kind: 'response', status: 200, body: JSON.stringify({ status: 'success', data }) };
+    };
+    const client = new RemoteEvaluatorClient({ get }, clock);
+    expect(await client.get(STATUS, 1)).toMatchObject({ body: expect.stringContaining('"hasMetrics":false') });
+    allowed['api/v1/query'] = { resultType: 'scalar', result: [0, '1'] };
+    expect(await client.get(STATUS, 1)).toMatchObject({ body: expect.stringContaining('"hasMetrics":true') });
+  });
+
   it('chooses the rule by the text around a templated label', async () => {
     const { client } = connect({
       'api/v1/rules': toRules(

@@ -23,7 +23,7 @@ export class PrometheusClient implements Evaluator {
   /** The paths that the server doesn't serve. They aren't requested again, because vmalert logs each attempt. */
   private readonly unknownPaths = new Set<string>();
   private health: { readonly atMs: number; readonly keepMs: number; readonly value: ReportedHealth } | null = null;
-  private canQuery: boolean | null = null;
+  private canQuery = false;
 
   constructor(
     private readonly server: Evaluator,
@@ -86,7 +86,7 @@ export class PrometheusClient implements Evaluator {
 
   /** Returns whether the server runs queries. Throws if it doesn't respond. */
   private async hasMetrics(timeoutMs: number): Promise<boolean> {
-    this.canQuery ??= (await this.loadIfServed('api/v1/query?query=1', QUERY_RESULT, timeoutMs)) !== null;
+    this.canQuery ||= (await this.loadIfServed('api/v1/query?query=1', QUERY_RESULT, timeoutMs)) !== null;
     return this.canQuery;
   }
 
@@ -99,8 +99,8 @@ export class PrometheusClient implements Evaluator {
   private async loadIfServed<Data>(path: string, schema: Schema<Data>, timeoutMs: number): Promise<Data | null> {
     if (this.unknownPaths.has(path)) return null;
     const response = await this.server.get(path, timeoutMs);
-    const isForbidden = response.kind === 'failed' && response.isRejected;
-    if (!isForbidden && !isUnknownPath(response)) return parseResponse(path, response, schema);
+    if (response.kind === 'failed' && response.isRejected) return null;
+    if (!isUnknownPath(response)) return parseResponse(path, response, schema);
     this.unknownPaths.add(path);
     return null;
   }

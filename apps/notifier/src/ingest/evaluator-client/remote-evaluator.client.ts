@@ -29,11 +29,14 @@ export class RemoteEvaluatorClient implements Evaluator {
     const { server, clock, identified } = this;
     const atMs = clock.nowMs();
     if (identified !== null && !hasPassed(KEEP_IDENTITY_MS, identified.atMs, atMs)) return identified.api;
-    const status = await server.get('api/tocsin/v1/rules/status', timeoutMs);
+    const own = await server.get('api/tocsin/v1/rules/status', timeoutMs);
+    // Either the credentials are wrong, or a proxy allows only Prometheus's API.
+    const isForbidden = own.kind === 'failed' && own.isRejected;
+    const status = isForbidden ? await server.get('api/v1/rules?exclude_alerts=true', timeoutMs) : own;
     if (status.kind !== 'response') return status;
     // The error may come from a proxy, and then says nothing about the server behind it.
     if (status.status >= 500) return server;
-    const api = isUnknownPath(status) ? new PrometheusClient(server, clock) : server;
+    const api = isForbidden || isUnknownPath(status) ? new PrometheusClient(server, clock) : server;
     this.identified = { atMs, api };
     return api;
   }
