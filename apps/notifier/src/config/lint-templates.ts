@@ -5,9 +5,10 @@ import { isScalar } from 'yaml';
 import type { IntegrationConfig } from '../receivers/integration-kinds';
 import { type Receiver, toSectionKey } from '../receivers/receiver.schema';
 import { DEFAULT_TEMPLATES } from '../receivers/templates/default-templates';
+import { LAYOUT_NAMES } from '../receivers/templates/default-text';
 import { listTypicalGroups } from '../receivers/templates/examples';
 import { suggestTemplateFix, redactTemplateError } from '../receivers/templates/template-errors';
-import type { TemplateForm } from '../receivers/templates/templates';
+import type { TemplateForm, TemplateLanguage } from '../receivers/templates/templates';
 import { findJsonProblem } from './lint-json';
 import type { LintFinding, NotifierConfig } from './notifier-config';
 
@@ -27,8 +28,7 @@ export function lintTemplates(config: NotifierConfig, document: YamlDocument, fi
     const error = errorOf(template, receiver);
     if (error !== null) {
       if (!findsUndefined && UNDEFINED.test(error)) return null;
-      const fix = suggestTemplateFix(error, source, language);
-      return { code: 'template-fails', message: `template error, the fallback message would be sent: ${error}${fix}` };
+      return describeFailure(error, source, language);
     }
     if (!mayBeJson) return null;
     const message = getOrAdd(
@@ -51,7 +51,33 @@ export function lintTemplates(config: NotifierConfig, document: YamlDocument, fi
       }
     }
   }
-  return findings;
+  return [...findings, ...lintLayouts(config, document)];
+}
+
+/** Reports the failing files that replace a layout of Tocsin's message. They apply even if no setting calls them. */
+function lintLayouts(config: NotifierConfig, document: YamlDocument): LintFinding[] {
+  const errorOf = errorFinder(config);
+  return LAYOUT_NAMES.flatMap((layout) => {
+    const file = config.templateFiles.findLast(({ name }) => name === `tocsin.${layout}.hbs`);
+    if (file === undefined) return [];
+    const form = layout === 'email' ? 'html' : 'text';
+    const template: Template = { source: `{{> tocsin.${layout}}}`, form, isSecret: false, mayBeJson: false };
+    const error = errorOf(template, { name: 'receiver', templateLanguage: 'handlebars' });
+    if (error === null) return [];
+    const path = ['templates', file.at];
+    return [
+      { ...document.position(document.findOffset(path)), path, ...describeFailure(error, file.text, 'handlebars') },
+    ];
+  });
+}
+
+function describeFailure(
+  error: string,
+  source: string,
+  language: TemplateLanguage,
+): Pick<LintFinding, 'code' | 'message'> {
+  const fix = suggestTemplateFix(error, source, language);
+  return { code: 'template-fails', message: `template error, the fallback message would be sent: ${error}${fix}` };
 }
 
 /** Matches the errors of both template languages for a call to an undefined template. */
@@ -75,13 +101,13 @@ const EXTERNAL_URL = 'http://notifier.example';
 function errorFinder({ templates, templateFiles }: NotifierConfig) {
   const known = new Map<string, string | null>();
 
-  function errorOf(template: Template, receiver: Receiver): string | null {
+  function errorOf(template: Template, receiver: Pick<Receiver, 'name' | 'templateLanguage'>): string | null {
     const key = `${receiver.templateLanguage} ${template.form} ${template.isSecret} ${template.source}`;
     if (!known.has(key)) known.set(key, findError(template, receiver));
     return known.get(key) ?? null;
   }
 
-  function findError(template: Template, receiver: Receiver): string | null {
+  function findError(template: Template, receiver: Pick<Receiver, 'name' | 'templateLanguage'>): string | null {
     const { source, form, isSecret } = template;
     // Built-in templates don't need a check, unless a template file may have redefined them.
     if (templateFiles.length === 0 && receiver.templateLanguage === 'go' && callsBuiltIn(source)) return null;

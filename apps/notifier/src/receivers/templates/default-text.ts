@@ -1,5 +1,6 @@
 /** The built-in Handlebars files that lay out a message. Each is the partial `tocsin.<layout>`. */
-export type Layout = 'email' | 'text' | 'chat' | 'push';
+export const LAYOUT_NAMES = ['email', 'text', 'chat', 'push'] as const;
+export type Layout = (typeof LAYOUT_NAMES)[number];
 
 /** The parts of a message that are one line of plain text. `lockScreen` is the title followed by the preview. */
 export type MessageLine = 'title' | 'subject' | 'lockScreen' | 'sender' | 'color' | 'priority';

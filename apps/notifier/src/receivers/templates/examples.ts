@@ -157,6 +157,13 @@ const cases: readonly TypicalCase[] = [
     groupLabels: group,
     previous: { sequence: 1, atMs: START_MS + 1, firing: ['2'], resolved: ['3'] },
   },
+  {
+    description: 'a page after a silence',
+    alerts: [alert()],
+    groupLabels: group,
+    why: 'You are on call.',
+    wasSilenced: 'Was silenced by alice',
+  },
 ];
 
 /** Returns the default data of `tocsin template render`, which is a firing group. */

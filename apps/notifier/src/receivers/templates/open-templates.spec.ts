@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { readConfig } from '../../config/config.loader';
 import { aNotification } from '../../storage/notifications/integration.contract';
+import { LAYOUTS } from './handlebars/hbs-layouts';
 import { NotificationFacts } from './notification-facts';
 import { withHandlebars } from './open-templates.loader';
 import type { Rendered } from './templates';
@@ -106,6 +107,22 @@ describe('lintTemplates', () => {
     const loaded = await load(text);
     return loaded.ok ? loaded.config.lint.filter(({ code }) => code === 'template-fails') : loaded.findings;
   };
+
+  it.each([
+    ['tocsin.chat.hbs', '{{message.typo}}'],
+    ['tocsin.email.hbs', '{{#each message.sections}}{{typo}}{{/each}}'],
+    ['tocsin.push.hbs', '{{#if message.why}}{{message.typo}}{{/if}}'],
+    ['tocsin.text.hbs', '{{#if message.notes}}{{message.typo}}{{/if}}'],
+    ['a.tmpl', '{{ define "slack.default.text" }}{{ .typo }}{{ end }}'],
+  ])('finds a mistake in %s, which no setting calls', async (name, text) => {
+    file(name, text);
+    expect(await lint(config({}))).toMatchObject([{ message: expect.stringMatching(`${name}:1.*typo`) }]);
+  });
+
+  it('accepts unchanged copies of the layouts', async () => {
+    for (const { name, text } of LAYOUTS) file(`${name}.hbs`, text);
+    expect(await lint(config({}))).toEqual([]);
+  });
 
   it('accepts the defaults of all kinds', async () => {
     const secret = 'x';
