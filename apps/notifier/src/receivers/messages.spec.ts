@@ -186,6 +186,20 @@ describe("Tocsin's message", () => {
     expect(email(about([disk]), { entry, language: 'handlebars' }).subject).toBe('[Critical] DiskFull: db1 /var');
   });
 
+  it.each(SERVICES)('never looks resolved in %s if the problem may persist', async (kind) => {
+    for (const notification of [SITUATIONS.silenced, SITUATIONS['timed out']]) {
+      const { fields } = await send(kind, notification);
+      expect(JSON.stringify(fields)).not.toMatch(/resolved|green|good|🟢|check_mark/i);
+    }
+  });
+
+  it.each<[Labels, Labels, string]>([
+    [{ job: 'db' }, {}, 'Down in db'],
+    [{ job: 'db', instance: 'db1', id: '1767' }, { id: '1767' }, 'Down on db1'],
+  ])('says where an alert with the labels %j is', async (labels, groupLabels, title) => {
+    expect((await send('ntfy', about([anAlert({ alertname: 'Down', ...labels })], { groupLabels }))).title).toBe(title);
+  });
+
   it('is only text in an email whose html is empty', () => {
     expect(email(SITUATIONS.page, { entry: { html: '' } })).toEqual({ ...email(SITUATIONS.page), html: '' });
   });
@@ -266,14 +280,22 @@ describe('an alert that contains markup', () => {
       { generatorURL: script },
     ),
   );
-  const notifications = [about(alerts, { ...page, why: evil }), about(alerts.slice(1), page)];
+  const notifications = [
+    about(alerts, { ...page, why: evil }),
+    about(alerts.slice(1), page),
+    about(alerts, { reason: 'acknowledged', acknowledgement: { ...acknowledgement, by: evil, note: evil } }),
+    about(
+      alerts.map((alert) => ({ ...alert, annotations: {}, endsAtMs: END_MS, muted: true })),
+      { groupLabels: { [evil]: evil }, suppression: { kind: 'silenced', by: evil, comment: evil, untilMs: null } },
+    ),
+  ];
 
   it.each(SERVICES)('adds no formatting, mention, or link in %s', async (kind) => {
     const isHtml = kind === 'telegram' || kind === 'pushover';
     for (const notification of notifications) {
       const { body, fields } = await send(kind, notification, { entry: kind === 'ntfy' ? { markdown: true } : {} });
       expect(body).toMatch(/evil/);
-      expect(body).not.toMatch(isHtml ? /[<@]evil/ : /(?<!\\)[<@*_`~]evil|^# evil/m);
+      expect(body.replace(/&filter=[^\s|)]+/g, '')).not.toMatch(isHtml ? /[<@]evil/ : /(?<!\\)[<@*_`~]evil|^# evil/m);
       // Slack doesn't read Markdown's links.
       if (!isHtml && kind !== 'slack') expect(body).not.toMatch(/(?<!\\)\]\(evil/);
       expect(JSON.stringify(fields)).not.toContain(script);
@@ -303,6 +325,21 @@ describe('a large group', () => {
     expect(shown).toBeGreaterThan(0);
     expect(body).toContain(`and ${500 - shown} more`);
     for (const url of [RUNBOOK, ...Object.values(links)]) expect(JSON.stringify(fields)).toContain(url);
+  });
+
+  it.each(SERVICES.filter((kind) => kind !== 'ntfy'))('links to the alerts that %s leaves out', async (kind) => {
+    for (const notification of [grown, about(hosts, page)]) {
+      expect((await send(kind, notification)).body).toMatch(/receiver=team(?:\||">)and \d+ more|more\]\(\S+=team\)/);
+    }
+  });
+
+  it.each(SERVICES)('keeps the actions and the first alert in %s although other URLs are long', async (kind) => {
+    const long = `http://grafana.test/${'x'.repeat(2_100)}`;
+    const withCharts = { ...disk, generatorURL: long, annotations: { ...disk.annotations, dashboard: long } };
+    const { fields } = await send(kind, about([withCharts], page));
+    for (const url of [RUNBOOK, links.silence]) expect(JSON.stringify(fields)).toContain(url);
+    const withRunbook = { ...disk, annotations: { ...disk.annotations, runbook_url: long + long } };
+    expect((await send(kind, about([withRunbook, ...pair], page))).body).toContain('Only 4% free');
   });
 
   it('gets an email that stays below 100 kB when it is encoded', () => {

@@ -10,7 +10,8 @@ import { withTrailingSlash } from '../../settings/url.schema';
 import { type ChatMessage, type FieldRules, markdownText, optionalFields } from '../../templates/field-rules';
 import { MARKDOWN } from '../../templates/markup';
 import type { Rendering } from '../../templates/rendering';
-import type { RocketchatConfig } from './rocketchat.schema';
+import { COLORS } from '../../templates/message-parts';
+import { DEFAULT_COLOR, type RocketchatConfig } from './rocketchat.schema';
 
 /** Posts messages with the API of Rocket.Chat. */
 export async function send(config: RocketchatConfig, attempt: HttpAttempt): Promise<DeliveryOutcome> {
@@ -53,13 +54,15 @@ function attachment(config: RocketchatConfig, rendering: Rendering): object {
   const { text, link, table } = optionalFields(rendering, RULES.other);
   // A fallback message omits the configured actions, because a failed template could make them invalid.
   const actions = rendering.fallback === null ? config.actions : [];
+  const isGray =
+    rendering.facts.color === 'grey' && config.color === DEFAULT_COLOR && rendering.getsMessage(config.text);
   return {
     title: text(config.title, 'subject', RULES.title),
     title_link: link(config.titleLink),
     text: text(config.text, 'body', RULES.text),
     image_url: link(config.imageUrl),
     thumb_url: link(config.thumbUrl),
-    color: text(config.color, 'color'),
+    color: isGray ? COLORS.gray : text(config.color, 'color'),
     fields: omitEmpty(
       table(config.fields, RULES.text, config.shortFields).map(({ short, ...rest }) => ({ short, ...rest })),
     ),

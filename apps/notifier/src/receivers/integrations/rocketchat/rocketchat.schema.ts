@@ -14,6 +14,9 @@ import {
 import { NEWER_DEFAULTS } from '../../settings/global.schema';
 import { type ConfigOf, integrationSettings } from '../../settings/integration-settings.schema';
 
+/** Alertmanager's default `color`, which is green for silenced alerts, too. */
+export const DEFAULT_COLOR = '{{ if eq .Status "firing" }}red{{ else }}green{{ end }}';
+
 /** Source: Alertmanager configuration, `rocketchat_config`. */
 export const rocketchat = integrationSettings({
   sendResolved: false,
@@ -26,7 +29,7 @@ export const rocketchat = integrationSettings({
     token: secretText,
     tokenFile: file,
     channel: text,
-    color: textOr('{{ if eq .Status "firing" }}red{{ else }}green{{ end }}'),
+    color: textOr(DEFAULT_COLOR),
     title: textOrMessage('rocketchat.default.title', 'title'),
     titleLink: textOr('{{ template "rocketchat.default.titlelink" . }}'),
     text: textOrMessage('rocketchat.default.text', 'chat'),
