@@ -28,6 +28,12 @@ receivers:
     webhook_configs:
       # The quick start prints the webhooks that it receives here.
       - url: http://127.0.0.1:5001/
+        # Tocsin's message, as a phone would show it. Without `payload`, a webhook gets Alertmanager's JSON.
+        payload: &message
+          receiver: '{{receiver}}'
+          state: '{{state}}'
+          title: '{{message.title}}'
+          text: '{{> tocsin.push}}'
     # email_configs:
     #   - to: you@example.org
     #     from: tocsin@example.org
@@ -36,3 +42,4 @@ receivers:
   - name: critical
     webhook_configs:
       - url: http://127.0.0.1:5001/
+        payload: *message

@@ -34,12 +34,12 @@ describe.skipIf(missing !== '' && !process.env['CI'])(`the container image${miss
       wait_for 'Post a first alert'
       ${checkHealth}
       tocsin alert add HelloTocsin
-      wait_for 'firing   HelloTocsin'
+      wait_for '^  HelloTocsin'
       kill $!
       wait $!
       cat /data/output`);
     expect(output).toMatch(/^user 1000\n.*Read-only file system\nunhealthy before the start\n/);
-    expect(output).toContain('[FIRING]  1 firing  to console (first notification)');
+    expect(output).toContain('[FIRING]  to console');
   });
 
   it('runs the demo on a read-only file system', async () => {

@@ -18,7 +18,7 @@ ${tocsin} > output 2>&1 &
 wait_for() { until grep -q "$1" output; do kill -0 $! || { cat output; exit 1; }; sleep 0.2; done; }
 wait_for 'Post a first alert'
 ${tocsin} alert add HelloTocsin
-wait_for 'firing   HelloTocsin'
+wait_for '^  HelloTocsin'
 kill $!
 wait $!
 cat output
@@ -51,7 +51,7 @@ describe.skipIf(isLeftOut)(`on a Debian without Node.js${missing && ` (needs ${m
       ./tocsin test routes examples/testing/routes_test.yml
       grep --max-count=1 documentation: examples/monitoring/rules.yml
       ${quickStart('./tocsin')}`);
-    expect(output).toContain('[FIRING]  1 firing  to console (first notification)');
+    expect(output).toContain('[FIRING]  to console');
     expect(output).toContain('  ./tocsin alert add HelloTocsin');
     expect(output).toMatch(/documentation: https:\/\/\S+\w\/docs\/running\.html/);
   });
@@ -132,7 +132,7 @@ describe.skipIf(isLeftOut)(`on a Debian without Node.js${missing && ` (needs ${m
       ${quickStart('tocsin')}`);
     // This system has no ca-certificates.
     expect(output).not.toMatch(/openssl/i);
-    expect(output).toContain('[FIRING]  1 firing  to console (first notification)');
+    expect(output).toContain('[FIRING]  to console');
   });
 
   it('the services of the Debian package survive reload, crash, upgrade and removal, and purging removes all files', async () => {
@@ -248,7 +248,7 @@ describe.skipIf(isLeftOut)(`on a Debian without Node.js${missing && ` (needs ${m
         ${quickStart('/mnt/bin/tocsin')}`,
         directory.path,
       );
-      expect(output).toContain('[FIRING]  1 firing  to console (first notification)');
+      expect(output).toContain('[FIRING]  to console');
     } finally {
       await directory.stop();
     }

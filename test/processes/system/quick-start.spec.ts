@@ -67,7 +67,7 @@ describe('quick start', () => {
     const paste = async (server: RunningProcess, ...commands: RegExp[]) => {
       for (const command of commands)
         execFileSync('sh', ['-c', command.exec(server.output)?.[0] ?? 'false'], { stdio: 'pipe' });
-      const notified = () => server.output.match(/\[FIRING\] {2}1 firing {2}to console.*\n.*\n.*HelloTocsin/g) ?? [];
+      const notified = () => server.output.match(/\[FIRING\] {2}to console\n.*HelloTocsin/g) ?? [];
       await waitFor('the notifications', () => notified().length === commands.length);
     };
     const first = await start();

@@ -19,6 +19,13 @@ describe('startWebhookServer', () => {
     expect(printed).toContain('to r');
   });
 
+  it("prints the quick start's message without control characters", async () => {
+    const body = JSON.stringify({ receiver: 'r', state: 'firing', title: 'Down', text: 'one\ntwo\u001b' });
+    await fetch(await start('127.0.0.1:0'), { method: 'POST', body });
+    expect(printed).toContain('[FIRING]  to r\n  Down\n  one\n  two');
+    expect(printed).not.toContain('\u001b');
+  });
+
   it.each([['no JSON'], ['{"alerts":3}'], ['[]']])('rejects %s', async (body) => {
     const response = await fetch(await start('127.0.0.1:0'), { method: 'POST', body });
     expect([response.status, printed]).toEqual([400, '']);

@@ -63,9 +63,12 @@ async function handleRequest(request: IncomingMessage, response: ServerResponse,
   if (request.method === 'GET') return end(response, 200, 'OK\n');
   const text = await readBody(request);
   if (text === null) return end(response, 413, 'too large\n');
-  const body = webhookBody.safeParse(parseJson(text));
+  const json = parseJson(text);
+  const body = webhookBody.safeParse(json);
   if (!body.success) return end(response, 400, 'expected the JSON body of an Alertmanager webhook\n');
-  print(formatWebhook(body.data, new Date().toLocaleTimeString('en-GB')));
+  const message = messageBody.safeParse(json);
+  const time = new Date().toLocaleTimeString('en-GB');
+  print(message.success ? formatMessage(message.data, time) : formatWebhook(body.data, time));
   end(response, 200, '');
 }
 
@@ -112,6 +115,14 @@ export const webhookBody = z.looseObject({
   truncatedAlerts: z.number().default(0),
 });
 export type WebhookBody = z.infer<typeof webhookBody>;
+
+/** The `payload` with which the quick start's receivers send Tocsin's message. */
+const messageBody = z.object({ receiver: z.string(), state: z.string(), title: z.string(), text: z.string() });
+
+function formatMessage({ receiver, state, title, text }: z.infer<typeof messageBody>, time: string): string {
+  const lines = [`${time}  [${state.toUpperCase()}]  to ${receiver}`, title, ...text.split('\n')];
+  return `${stripControlCharacters(lines).join('\n  ')}\n\n`;
+}
 
 /** Formats a webhook as a heading followed by one line per alert. */
 export function formatWebhook(received: WebhookBody, time: string): string {
