@@ -36,8 +36,10 @@ describe('a healthy alert of the examples', () => {
     const readFiles = (url: string): string => {
       const read = (file: string) => readFileSync(`examples/${file}`, 'utf8').replaceAll(/http:\/\/[\w.:/]+/g, url);
       if (onCallFile !== null) directory.write('oncall.yml', read(onCallFile));
-      // The mail server of the cluster exists only in Compose.
-      return read(`${example}/alertmanager.yml`).replace(/^ {4}email_configs:\n(?: {6}.*\n)+/m, '');
+      // The mail server of the cluster exists only in Compose, and the sink reads only the default payload.
+      return read(`${example}/alertmanager.yml`)
+        .replace(/^ {4}email_configs:\n(?: {6}.*\n)+/m, '')
+        .replace(/^ {8}payload:.*\n(?: {10}.*\n)*/gm, '');
     };
     const run = await NotifierRun.start(started, readFiles, { onCallFile: onCallFile && directory.file('oncall.yml') });
     // With an on-call file, an alert without a severity misses a page, which is worth saying.
