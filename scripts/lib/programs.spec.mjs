@@ -6,7 +6,7 @@ const forLongTests = PROGRAMS.filter(({ isForLongTests }) => isForLongTests);
 describe('selectPrograms', () => {
   it.each([
     ['the quick tests', { filters: [], hasLongTests: false }, []],
-    ['the long tests', { filters: [], hasLongTests: true }, ['VictoriaMetrics', 'nginx', 'libfaketime', 'curl']],
+    ['the long tests', { filters: [], hasLongTests: true }, ['VictoriaMetrics', 'nginx', 'libfaketime', 'curl', 'jq']],
     ['a unit test', { filters: ['libs/labels/'], hasLongTests: true }, []],
     ['one long test', { filters: ['cluster/exactly-once'], hasLongTests: true }, ['libfaketime']],
   ])('adds only the programs of long tests that are used by %s', (_, testRun, expected) => {

@@ -81,12 +81,12 @@ async function start() {
 
   const silenceId = await notifier.silence({ team: 'db', alertname: 'Silenced' });
   await notifier.request('POST', `${API}/overrides`, { person: 'erin', schedule: 'db', until: '1h', by: 'dora' });
-  await notifier.fire(['Open', 'Acknowledged', 'Mixed', 'Undelivered'], { team: 'db' });
+  await notifier.fire(['Open', 'Taken', 'Mixed', 'Undelivered'], { team: 'db' });
   await notifier.fire(['Own', 'Mixed', 'Later'], { team: 'web' });
   await notifier.pass(MINUTE_MS);
   const listGroups = async () => (await get<FiringGroups>(`${API}/groups`)).groups;
   const groups = await listGroups();
-  const acknowledged = groups.find(({ labels }) => labels['alertname'] === 'Acknowledged');
+  const acknowledged = groups.find(({ labels }) => labels['alertname'] === 'Taken');
   await notifier.request('POST', `${API}/groups/${acknowledged?.id}/acknowledgement`, { by: 'erin' });
   const [failed] = (await get<FailedNotifications>(`${API}/failed-notifications`)).failedNotifications;
   const [override] = (await get<Overrides>(`${API}/overrides`)).overrides;
@@ -100,7 +100,7 @@ async function start() {
     overrides: (await get<Overrides>(`${API}/overrides`)).overrides.filter(({ schedule }) => schedule !== 'web'),
     failed: await get<FailedNotifications>(`${API}/failed-notifications`),
     attempts: received.filter(({ to }) => to === 'broken').length,
-    pages: received.filter(({ body }) => /Open|Acknowledged/.test(/"title":"[^"]*/.exec(body)?.[0] ?? '')).length,
+    pages: received.filter(({ body }) => /Open|Taken/.test(/"title":"[^"]*/.exec(body)?.[0] ?? '')).length,
   });
   const ids = { silence: silenceId, failed: encodeURIComponent(failed?.id ?? ''), override: override?.id ?? '' };
   return { notifier, received, groups, ids, get, readOtherTeam };

@@ -75,7 +75,7 @@ receivers:
   it('adds integrations of a kind that Alertmanager does not have', () => {
     const file = fileOf('receivers: [{name: night, ntfy_configs: [{topic: a}, {topic: b, priority: low}]}]');
     expect(file.receivers[1]?.entries.ntfy.map((entry) => entry?.priority)).toEqual([
-      '{{ template "ntfy.default.priority" . }}',
+      expect.objectContaining({ name: 'ntfy.default.priority' }),
       'low',
     ]);
   });

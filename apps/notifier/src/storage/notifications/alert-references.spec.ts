@@ -76,6 +76,6 @@ describe('a stored notification', () => {
 
   it('is unreadable if it has copies of its alerts, rather than losing what they say', () => {
     const record = { ...NO_RECORD, pending: aPending({ alerts: [notified(noData, { endsAtMs: 9 })] }) };
-    expect(() => decodeRecord(`0 ${JSON.stringify(record)}`)).toThrow('pending.alerts.0');
+    expect(() => decodeRecord(`0 ${JSON.stringify(record)}`)).toThrow('pending.alerts[0]');
   });
 });

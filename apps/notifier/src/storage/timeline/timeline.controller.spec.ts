@@ -133,7 +133,7 @@ describe('GET /api/tocsin/v1/timeline', () => {
     ['?before=x', "parameter before: expected `next` of the previous page, got 'x'"],
     [
       '?kind=toString',
-      "parameter kind: expected one or several of received, rejected, verdict, attempt, delivered, failed, acknowledgement, silence, config, cluster, system, got 'toString'",
+      "parameter kind: expected one or several of received, rejected, verdict, attempt, delivered, failed, warning, acknowledgement, silence, config, cluster, system, got 'toString'",
     ],
     ['?filter=a', `parameter filter: expected matchers such as {severity="critical"}, got 'a'`],
     ['?group=a&group=b', 'parameter group: given more than once'],
