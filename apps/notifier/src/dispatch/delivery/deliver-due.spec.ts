@@ -86,6 +86,21 @@ describe('DeliverDueService', () => {
     expect(fixture.summaries()).toEqual(['firing A', 'resolved A']);
   });
 
+  it('puts a notification back without sending it if its lease has expired', async () => {
+    fixture = new DeliveryFixture();
+    const { flushQueue, deliveryQueue, gates, active } = fixture;
+    await fixture.fire('a');
+    await fixture.clock.advance(1_000);
+    const [flush] = (await flushQueue.claim([{ partition: active.config.routes.partition, max: 1 }], LEASE_MS)).claims;
+    await fixture.flush(flush!);
+    const [claim] = (await deliveryQueue.claim(gates.capacities(), LEASE_MS)).claims;
+
+    await fixture.deliverer.deliver([{ ...claim!, isHeld: () => false }]);
+    expect(fixture.summaries()).toEqual([]);
+    await fixture.work();
+    expect(fixture.summaries()).toEqual(['firing a']);
+  });
+
   it('retries after a timeout', async () => {
     begin({ attemptTimeoutMs: 2_000 });
     fixture.answer = (_, signal) => fixture.after(1e9, DELIVERED, signal);

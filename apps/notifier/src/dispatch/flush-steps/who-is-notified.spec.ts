@@ -101,6 +101,13 @@ const pendingWith = (attempts: number): PendingNotification => ({
 });
 
 describe('decideFlush', () => {
+  it('keeps a resolved alert in its group during an early flush, so that the next regular flush notifies of it', () => {
+    const members = [stored('a'), resolved('b')];
+    const record = listNotifiedAlerts('a', 'b');
+    expect(decide(members, record, { isEarly: true })).toMatchObject({ deliveries: [], settled: [] });
+    expect(decide(members, record).verdicts).toEqual(['some alerts resolved']);
+  });
+
   it('says that an acknowledgement has ended also to a receiver that may be getting its notification at this moment', () => {
     const onCall = new OnCallGroup(null, anAcknowledgement({ atMs: NOW - 20, untilMs: NOW - 10 }));
     const record = listNotifiedAlerts('a');

@@ -24,20 +24,32 @@ function pagedGroup(firing: readonly string[], page: Page): GroupRecords {
   ]);
 }
 
-/** Moves these alerts of each source into one new group, and returns its escalation. */
-function move(...sources: [GroupRecords, string[]][]) {
+/** Moves these alerts of each source into one new group, and returns its records. */
+function move(...sources: [GroupRecords, string[]][]): GroupRecords {
   const target = { id: 'new', route: { receiver: 'db' } } as GroupRef;
   const alertsBySource = new Map(sources.map(([, alerts], index) => [`old${index}`, new Set(alerts)]));
   const recordsByGroup = new Map(sources.map(([records], index) => [`old${index}`, records]));
   const changes = carryOverRecords({ target, isNewGroup: true, alertsBySource }, recordsByGroup, registry, 9_000);
-  return changes.find(({ integration }) => integration === ESCALATION)?.record.escalation;
+  return new Map(changes.map(({ integration, record }) => [integration, record]));
 }
 
 describe('carryOverRecords', () => {
   it('remembers an alert that caused only an update, even if no flush has seen the latest page arrive', () => {
     const updated = pagedGroup(['a', 'b'], { atMs: 1_000, outcome: { kind: 'accepted' }, unpaged: ['b'] });
     const justPaged = pagedGroup(['c'], { atMs: 2_000, outcome: null });
-    expect(move([updated, ['a', 'b']], [justPaged, ['c']])?.pages['alice']?.unpaged).toEqual(['b']);
+    const moved = move([updated, ['a', 'b']], [justPaged, ['c']]);
+    expect(moved.get(ESCALATION)?.escalation?.pages['alice']?.unpaged).toEqual(['b']);
+  });
+
+  it.each<[string, object, string[]]>([
+    ['an earlier notification has failed', { lastFailed: { sequence: 500 } }, ['a']],
+    ['a later notification has failed', { lastFailed: { sequence: 2_000 } }, []],
+    ['a firing notification is pending', { pending: { sequence: 2_000, alerts: [{ endsAtMs: 0 }] } }, ['a']],
+    ['a resolved notification is pending', { pending: { sequence: 2_000, alerts: [{ endsAtMs: 1_500 }] } }, []],
+  ])('lists as firing only what a person certainly knows if %s', (_, changes, firing) => {
+    const records = new Map(pagedGroup(['a'], { atMs: 1_000, outcome: { kind: 'accepted' } }));
+    records.set(alice.key, { ...records.get(alice.key)!, ...changes });
+    expect(move([records, ['a']]).get(alice.key)?.lastNotified).toMatchObject({ firing, open: ['a'] });
   });
 
   it("reads a group's alerts only once when it is split into many groups", () => {

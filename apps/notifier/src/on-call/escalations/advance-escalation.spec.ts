@@ -125,6 +125,20 @@ describe('advanceEscalation', () => {
     ]);
   });
 
+  it.each([
+    ["continues if only one person's alerts are acknowledged", ['alice'], 0],
+    ["starts again for the remaining alerts if everyone's alerts are acknowledged", ['alice', 'bob'], 12],
+  ])('%s', (_, acknowledgedFor, startMinute) => {
+    let escalation: Escalation | null = null;
+    for (const minute of [0, 1, 10, 11]) ({ escalation } = advanceEscalation(escalation, at(minute)));
+    const countKnown = (name: string) =>
+      acknowledgedFor.includes(name) ? { known: 0, unknown: 1 } : { known: 1, unknown: 0 };
+    // After the last step, a new alert would restart the steps in any case.
+    const threeSteps = [...steps, { afterMs: 20 * MINUTE, names: ['carol'], people: ['carol'] }];
+    const next = advanceEscalation(escalation, at(12, { steps: threeSteps, acknowledgedMs: at(12).nowMs, countKnown }));
+    expect(next.escalation?.startMs).toBe(at(startMinute).nowMs);
+  });
+
   it('starts again if the clock was set back', () => {
     const { escalation } = advanceEscalation(null, at(100));
     expect([...advanceEscalation(escalation, at(40)).pages]).toEqual([['alice', 'step']]);

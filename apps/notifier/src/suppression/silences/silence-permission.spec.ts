@@ -32,6 +32,15 @@ describe('checkSilencePermission with `only`', () => {
     expect(checkSilencePermission(rights, aSilence(parse(matchers)), null, 0)).toBe(expected);
   });
 
+  it.each([
+    ['team="web", job="a"', null],
+    ['team="db"', 'You may silence only team="web": add this matcher.'],
+  ])('also checks the second matcher set %s', (second, expected) => {
+    const own = parse('team="web"');
+    const silence = aSilence(own, { matcherSets: [own, parse(second)] });
+    expect(checkSilencePermission({ only: [own], silenceLimits: null }, silence, null, 0)).toBe(expected);
+  });
+
   it('accepts none of 10,000 random silences that matches an alert outside of it', () => {
     const values = ['', 'web', 'db', 'webshop'];
     const matcher = fc.record({
