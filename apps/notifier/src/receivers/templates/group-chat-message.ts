@@ -56,8 +56,8 @@ export function renderGroupChatMessage(
     return joinNonEmpty(paragraphs, '\n\n');
   };
   const room = max - Buffer.byteLength(encodeJson(assemble('.')));
-  const body = rendering.text(config.message, 'body', { markup, max: room, cut }).trim();
-  const text = assemble(rendering.isPlainText(config.message) ? disableTags(body) : body);
+  const body = rendering.choose(config.message, 'body', { markup, max: room, cut });
+  const text = assemble((body.origin === 'built-in' ? disableTags(body.text) : body.text).trim());
   return { title, text: cut(text, max), mentions };
 }
 

@@ -3,7 +3,7 @@ import { describeError } from '@tocsin/common/log/log';
 import { type Failure, toFailure } from '@tocsin/go/failure';
 import { escapeHtml } from '@tocsin/go/text/escape';
 import { getMessage } from './compose-message';
-import { type TextSetting, toSource } from './default-text';
+import { type Layout, type MessageLine, type TextSetting, toSource } from './default-text';
 import { buildFallbackMessage, type FallbackMessage, UNFINISHED_REASON } from './fallback-message';
 import { COLORS, getsMessage, isLayout, MESSAGE_LINES, type MessageEngines } from './message-parts';
 import type { NotificationFacts } from './notification-facts';
@@ -17,6 +17,21 @@ import type { MessageFormat, Rendered, TemplateForm, TemplateLibrary, TemplateRu
  * emojis, sounds, and priorities). Addresses, names, and links have no role and are never replaced.
  */
 export type MessageFieldRole = keyof FallbackMessage | 'color' | 'tone';
+
+/** The text of a setting, and where it comes from. See `Rendering.choose`. */
+export interface ChosenText {
+  /**
+   * A `layout` or `line` of Tocsin's message, the setting's `template`, or `built-in` text such as the fallback message.
+   * Lines and built-in text are plain and unescaped. The others are already in the service's markup.
+   */
+  readonly origin: 'layout' | 'line' | 'template' | 'built-in';
+  readonly text: string;
+}
+
+/** Returns whether a text has to be escaped before it goes into markup. */
+export function needsEscaping({ origin }: ChosenText): boolean {
+  return origin === 'line' || origin === 'built-in';
+}
 
 /** A rendered message, or the error if not even the fallback message could be built. */
 export type RenderResult<T> =
@@ -81,21 +96,46 @@ export class Rendering {
   ) {}
 
   /**
-   * Returns a setting's text from the first source that applies: Tocsin's message, the built-in text for its `role`,
-   * or its template. While a fallback message is being built, a failing template gives '' instead of throwing.
+   * Decides which text a setting gets, and renders it. The first rule that applies wins.
+   *
+   * Throws if a layout or template fails, except that a failing template gives '' in a fallback message.
    */
+  choose(
+    setting: TextSetting,
+    role?: MessageFieldRole,
+    format?: MessageFormat,
+    form: TemplateForm = 'text',
+  ): ChosenText {
+    const source = toSource(setting);
+    const mayUseMessage = role !== 'tone';
+
+    // 1. Tocsin's message, if the user has left the setting out and this recipient gets the message.
+    if (mayUseMessage && typeof setting !== 'string' && this.getsMessage(setting)) {
+      return this.renderPart(setting.part, form, format);
+    }
+
+    // 2. A template that is based on `message`. It also suits an acknowledgement or a timeout, so it isn't replaced.
+    const kept =
+      mayUseMessage && this.fallback !== null ? this.renderIfBasedOnMessage(source, form, format) : undefined;
+    if (kept !== undefined) return { origin: 'template', text: kept };
+
+    // 3. Built-in text, if a template has failed, or if one that expects firing or resolved alerts would mislead.
+    const builtIn = this.builtIn(role);
+    if (builtIn !== undefined) return { origin: 'built-in', text: builtIn };
+
+    // 4. The user's template, or else the default Go template.
+    return { origin: 'template', text: this.optional(source, form, format) };
+  }
+
+  /** Returns the text that `choose` gives a setting, and throws in the same cases. */
   text(setting: TextSetting, role?: MessageFieldRole, format?: MessageFormat): string {
-    const fromMessage = role === 'tone' ? undefined : (this.layOut(setting, format) ?? this.line(setting, format));
-    return fromMessage ?? this.builtIn(role) ?? this.optional(toSource(setting), 'text', format);
+    return this.choose(setting, role, format).text;
   }
 
   /** As `text`, with values escaped for HTML. */
   html(setting: TextSetting, role?: MessageFieldRole, format?: MessageFormat): string {
-    const builtIn = this.builtIn(role);
-    return (
-      this.layOut(setting, format, 'html') ??
-      (builtIn === undefined ? this.optional(toSource(setting), 'html', format) : escapeHtml(builtIn))
-    );
+    const chosen = this.choose(setting, role, format, 'html');
+    return needsEscaping(chosen) ? escapeHtml(chosen.text) : chosen.text;
   }
 
   /** Returns whether the user has left a setting out, and this recipient gets Tocsin's message for it. */
@@ -103,38 +143,26 @@ export class Rendering {
     return typeof setting !== 'string' && this.engines !== null && getsMessage(setting, this.facts, this.engines);
   }
 
-  /** Returns whether the body in this setting is replaced by built-in plain text, such as the fallback message. */
-  isPlainText(setting: TextSetting): boolean {
-    return this.fallback !== null && !this.getsMessage(setting) && this.layOut(setting) === undefined;
-  }
-
-  /** Returns the title or another line of Tocsin's message as plain text. Undefined if the setting doesn't get one. */
-  line(setting: TextSetting, format?: MessageFormat): string | undefined {
-    if (typeof setting === 'string' || isLayout(setting.part) || !this.getsMessage(setting)) return undefined;
-    return MESSAGE_LINES[setting.part]({ ...getMessage(this.facts), ...format?.overrides }, this.facts);
-  }
-
-  /**
-   * Renders the layout of Tocsin's message that a setting gets. Where built-in text would replace a user's template, as
-   * in an acknowledgement, it renders that template instead if it reads the state only from `message`. Undefined in all
-   * other cases. Throws if a layout fails.
-   */
-  layOut(setting: TextSetting, format?: MessageFormat, form: TemplateForm = 'text'): string | undefined {
-    if (this.engines === null) return undefined;
-    const { own, handlebars } = this.engines;
-    if (typeof setting !== 'string' && this.getsMessage(setting)) {
-      if (!isLayout(setting.part)) return undefined;
-      const result = this.run(handlebars)[form](`{{> tocsin.${setting.part}}}`, format);
-      if (!result.ok) throw new Error(result.error);
-      return result.text;
+  /** Renders a part of Tocsin's message. Throws if its layout fails. */
+  private renderPart(part: Layout | MessageLine, form: TemplateForm, format?: MessageFormat): ChosenText {
+    if (!isLayout(part)) {
+      const message = { ...getMessage(this.facts), ...format?.overrides };
+      return { origin: 'line', text: MESSAGE_LINES[part](message, this.facts) };
     }
-    if (this.fallback === null || own !== handlebars) return undefined;
-    const result = this.run()[form](toSource(setting), format);
+    const result = this.run(this.engines?.handlebars)[form](`{{> tocsin.${part}}}`, format);
+    if (!result.ok) throw new Error(result.error);
+    return { origin: 'layout', text: result.text };
+  }
+
+  /** Renders a Handlebars template that reads the state only from `message`. Undefined for others, or if it fails. */
+  private renderIfBasedOnMessage(source: string, form: TemplateForm, format?: MessageFormat): string | undefined {
+    if (this.engines === null || this.engines.own !== this.engines.handlebars) return undefined;
+    const result = this.run()[form](source, format);
     return result.ok && result.describesEveryState ? result.text : undefined;
   }
 
   /** Returns the built-in value that replaces a setting with this role, or undefined if its template applies. */
-  builtIn(role: MessageFieldRole | undefined): string | undefined {
+  private builtIn(role: MessageFieldRole | undefined): string | undefined {
     const { facts } = this;
     if (role === 'tone') return facts.hasConfiguredTone ? undefined : '';
     if (role === 'color' && facts.notification.shiftMessage !== undefined) return COLORS.blue;

@@ -8,7 +8,7 @@ import { toDeliveryOutcome, parseJsonObject, RETRY_ALL, getStringProperty } from
 import { sendJson } from '../../sending/http.sender';
 import { loadSetting } from '../../sending/secret-file.loader';
 import { DELIVERED, type HttpAttempt, NotSent, rejected, retryable } from '../../sending/sender';
-import { type FieldRules, layOutWithTitle, renderField, truncateBytes } from '../../templates/field-rules';
+import { type FieldRules, fitField, layOutWithTitle, truncateBytes } from '../../templates/field-rules';
 import { BOT_MARKDOWN, disableTags, PLAIN } from '../../templates/markup';
 import type { Rendering } from '../../templates/rendering';
 import type { WechatConfig } from './wechat.schema';
@@ -76,12 +76,7 @@ const CONTENT: FieldRules = { max: 2048, cut: truncateBytes };
 
 /** Builds the request body. Source: Alertmanager, `wechat`. */
 export function buildWechatMessage(config: WechatConfig, rendering: Rendering): object {
-  // Even a text message can contain links in HTML.
-  const markup = config.messageType === 'markdown' ? BOT_MARKDOWN : { ...PLAIN, escape: disableTags };
-  const rules = { ...CONTENT, markup };
-  const laidOut = layOutWithTitle(rendering, config.message, rules);
-  const content = laidOut ?? renderField(rendering, config.message, rules, 'body');
-  const messageType = rendering.isPlainText(config.message) ? 'text' : config.messageType;
+  const { content, messageType } = renderContent(config, rendering);
   const isMarkdown = messageType === 'markdown';
   return {
     text: { content: isMarkdown ? '' : content },
@@ -111,4 +106,15 @@ function messageOutcome({ body }: HttpResponse, onTokenExpired: () => void): Del
   const kind = isTokenExpired || BUSY.has(code) ? 'retryable' : 'rejected';
   const message = json === null ? `no JSON in the response from WeChat: ${body}` : getStringProperty(json, 'errmsg');
   return { kind, reason: 'other', message: message || `error response from WeChat: ${String(code)}` };
+}
+
+/** Renders the text, and returns it with its type. Built-in text is never sent as Markdown. */
+function renderContent({ message, messageType }: WechatConfig, rendering: Rendering) {
+  // Even a text message can contain links in HTML.
+  const markup = messageType === 'markdown' ? BOT_MARKDOWN : { ...PLAIN, escape: disableTags };
+  const rules = { ...CONTENT, markup };
+  const laidOut = layOutWithTitle(rendering, message, rules);
+  if (laidOut !== undefined) return { content: laidOut, messageType };
+  const chosen = rendering.choose(message, 'body', rules);
+  return { content: fitField(chosen, rules), messageType: chosen.origin === 'built-in' ? 'text' : messageType };
 }
