@@ -186,6 +186,30 @@ describe("Tocsin's message", () => {
     expect(email(about([disk]), { entry, language: 'handlebars' }).subject).toBe('[Critical] DiskFull: db1 /var');
   });
 
+  it.each<[Service, amber: string, red: string]>([
+    ['slack', '"color":"warning"', '"color":"danger"'],
+    ['mattermost', '"color":"warning"', '"color":"danger"'],
+    ['rocketchat', '"color":"orange"', '"color":"red"'],
+    ['discord', `"color":${0xdaa038}`, `"color":${0x992d22}`],
+    ['msteams', '"themeColor":"DAA038"', '"themeColor":"8C1A1A"'],
+    ['msteamsv2', '"color":"Warning"', '"color":"Attention"'],
+  ])("is amber for a warning in %s, where Alertmanager's message stays red", async (kind, amber, red) => {
+    await send(kind, about(pair));
+    expect(peer.requests.at(-1)?.body).toContain(amber);
+    await send(kind, about(pair), { language: 'go' });
+    expect(peer.requests.at(-1)?.body).toContain(red);
+  });
+
+  it.each<Service>(['dingtalk', 'feishu', 'wecom', 'googlechat'])(
+    'is amber for a warning in %s, unless the user has replaced both the title and the text',
+    async (kind) => {
+      const sendWith = async (entry: object) => JSON.stringify(await send(kind, about(pair), { entry }));
+      expect(await sendWith({ title: 'Ours' })).toMatch(/🟠|"orange"/);
+      expect(await sendWith({ message: 'Ours' })).toMatch(/🟠|"orange"/);
+      expect(await sendWith({ title: 'Ours', message: 'Ours' })).toMatch(/🔴|"red"/);
+    },
+  );
+
   it.each(SERVICES)('never looks resolved in %s if the problem may persist', async (kind) => {
     for (const notification of [SITUATIONS.silenced, SITUATIONS['timed out']]) {
       const { fields } = await send(kind, notification);

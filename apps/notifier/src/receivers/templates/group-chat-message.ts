@@ -31,7 +31,7 @@ const MAX_TITLE_BYTES = 256;
 const SIGNATURE = 'Sent by Tocsin';
 
 /** These stand in for the color of a message in services that have none. */
-const COLOR_EMOJIS = { red: '🔴', blue: '🔵', green: '🟢', grey: '⚪' };
+const COLOR_EMOJIS = { red: '🔴', amber: '🟠', blue: '🔵', green: '🟢', gray: '⚪' };
 
 /** Renders a message in a service's markup. The text is at most `max` bytes long. */
 export function renderGroupChatMessage(
@@ -46,7 +46,7 @@ export function renderGroupChatMessage(
   const needsAttention = facts.status === 'firing' && facts.hasConfiguredTone && !facts.isQuiet;
   const mentions = needsAttention ? config.mentions : [];
   const safeTitle = rendering.getsMessage(config.title) ? markup.escape(title) : disableTags(title);
-  const heading = markup.heading?.(`${COLOR_EMOJIS[facts.color]} ${safeTitle}`) ?? '';
+  const heading = markup.heading?.(`${COLOR_EMOJIS[rendering.color(config.title, config.message)]} ${safeTitle}`) ?? '';
   const mentionLine = mentions.map(markup.mention).join(' ');
   // Tocsin's message has its own links, and always fits. Any other body comes last, so that only it is truncated.
   const assemble = (body: string): string => {

@@ -104,11 +104,12 @@ export class NotificationFacts {
   }
 
   /**
-   * The message color: red for firing, blue for acknowledged, green for resolved, and gray for no data or suppressed.
+   * The color of the state: red for firing, blue for acknowledged, green for resolved, and gray for no data or
+   * suppressed. Integrations use `Rendering.color`, because Tocsin's message has its own color.
    */
-  get color(): 'red' | 'blue' | 'green' | 'grey' {
+  get color(): 'red' | 'blue' | 'green' | 'gray' {
     if (this.status === 'firing') return this.isFullyAcknowledged ? 'blue' : 'red';
-    return this.state === 'resolved' ? 'green' : 'grey';
+    return this.state === 'resolved' ? 'green' : 'gray';
   }
 
   getAlertStatus(alert: NotifiedAlert): AlertStatus {

@@ -5,6 +5,7 @@ import { escapeHtml } from '@tocsin/go/text/escape';
 import { getMessage } from './compose-message';
 import { type Layout, type MessageLine, type TextSetting, toSource } from './default-text';
 import { buildFallbackMessage, type FallbackMessage, UNFINISHED_REASON } from './fallback-message';
+import type { Message } from './message';
 import { COLORS, getsMessage, isLayout, MESSAGE_LINES, type MessageEngines } from './message-parts';
 import type { NotificationFacts } from './notification-facts';
 import { readYaml, renderValue } from './render-value';
@@ -141,6 +142,11 @@ export class Rendering {
   /** Returns whether the user has left a setting out, and this recipient gets Tocsin's message for it. */
   getsMessage(setting: TextSetting): boolean {
     return typeof setting !== 'string' && this.engines !== null && getsMessage(setting, this.facts, this.engines);
+  }
+
+  /** Returns the color of Tocsin's message if the title or the body comes from it, or else the color of the state. */
+  color(title: TextSetting, body: TextSetting): Message['color'] {
+    return this.getsMessage(title) || this.getsMessage(body) ? getMessage(this.facts).color : this.facts.color;
   }
 
   /** Renders a part of Tocsin's message. Throws if its layout fails. */

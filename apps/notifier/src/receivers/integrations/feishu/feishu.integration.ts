@@ -38,10 +38,14 @@ function sign(secret: string, nowMs: number): Record<string, string> {
   return { timestamp, sign: createHmac('sha256', `${timestamp}\n${secret}`).digest('base64') };
 }
 
+/** Feishu's names for the colors of a card's header. */
+const COLORS = { red: 'red', amber: 'orange', blue: 'blue', green: 'green', gray: 'grey' };
+
 function buildCard(config: FeishuConfig, rendering: Rendering): object {
   const { title, text } = renderGroupChatMessage(config, rendering, MARKUP, LIMIT);
+  const color = rendering.color(config.title, config.message);
   return {
-    header: { title: { tag: 'plain_text', content: title }, template: rendering.facts.color },
+    header: { title: { tag: 'plain_text', content: title }, template: COLORS[color] },
     elements: [{ tag: 'markdown', content: text }],
   };
 }

@@ -17,7 +17,7 @@ export async function send(config: MsteamsConfig, attempt: HttpAttempt): Promise
   });
 }
 
-const COLORS = { red: '8C1A1A', blue: '439FE0', green: '2DC72D', grey: '808080' };
+const COLORS = { red: '8C1A1A', amber: 'DAA038', blue: '439FE0', green: '2DC72D', gray: '808080' };
 
 /** Builds the request body, a message card. Source: Alertmanager, `msteams`. */
 export function buildMsteamsMessage({ title, summary, text }: MsteamsConfig, rendering: Rendering): object {
@@ -27,7 +27,7 @@ export function buildMsteamsMessage({ title, summary, text }: MsteamsConfig, ren
     title: renderField(rendering, title, TEAMS_RULES.title, 'subject'),
     summary: renderField(rendering, summary, TEAMS_RULES.title, 'subject'),
     text: renderField(rendering, text, TEAMS_RULES.text, 'body'),
-    themeColor: COLORS[rendering.facts.color],
+    themeColor: COLORS[rendering.color(title, text)],
   };
 }
 

@@ -13,7 +13,7 @@ export async function send(config: Msteamsv2Config, attempt: HttpAttempt): Promi
   return sendJson(attempt, url, message);
 }
 
-const COLORS = { red: 'Attention', blue: 'Accent', green: 'Good', grey: 'Default' };
+const COLORS = { red: 'Attention', amber: 'Warning', blue: 'Accent', green: 'Good', gray: 'Default' };
 
 /** Builds the request body, an adaptive card. Source: Alertmanager, `msteamsv2`. */
 export function buildMsteamsv2Message({ title, text }: Msteamsv2Config, rendering: Rendering): object {
@@ -29,7 +29,7 @@ export function buildMsteamsv2Message({ title, text }: Msteamsv2Config, renderin
         size: 'Medium',
         wrap: true,
         style: 'heading',
-        color: COLORS[rendering.facts.color],
+        color: COLORS[rendering.color(title, text)],
       },
       {
         type: 'TextBlock',

@@ -50,19 +50,21 @@ export function buildRocketchatMessage(config: RocketchatConfig, rendering: Rend
   };
 }
 
+const CSS_COLORS = { ...COLORS, red: 'red', amber: 'orange', green: 'green' };
+
 function attachment(config: RocketchatConfig, rendering: Rendering): object {
   const { text, link, table } = optionalFields(rendering, RULES.other);
   // A fallback message omits the configured actions, because a failed template could make them invalid.
   const actions = rendering.fallback === null ? config.actions : [];
-  const isGray =
-    rendering.facts.color === 'grey' && config.color === DEFAULT_COLOR && rendering.getsMessage(config.text);
+  const hasMessageColor =
+    config.color === DEFAULT_COLOR && (rendering.getsMessage(config.title) || rendering.getsMessage(config.text));
   return {
     title: text(config.title, 'subject', RULES.title),
     title_link: link(config.titleLink),
     text: text(config.text, 'body', RULES.text),
     image_url: link(config.imageUrl),
     thumb_url: link(config.thumbUrl),
-    color: isGray ? COLORS.gray : text(config.color, 'color'),
+    color: hasMessageColor ? CSS_COLORS[rendering.color(config.title, config.text)] : text(config.color, 'color'),
     fields: omitEmpty(
       table(config.fields, RULES.text, config.shortFields).map(({ short, ...rest }) => ({ short, ...rest })),
     ),
