@@ -22,6 +22,11 @@ export function buildRulesQuery(alertname: string, labels: Labels): URLSearchPar
   return new URLSearchParams({ type: 'alert', 'rule_name[]': alertname, alert_labels: alertLabels });
 }
 
+/** Returns whether Prometheus or vmalert evaluates the rule, rather than Tocsin. Only their rules have this field. */
+export function isPrometheusRule({ externalLabels }: AlertingRule): boolean {
+  return externalLabels !== undefined;
+}
+
 /** Returns whether the rule lists a pending or firing alert that is sent with exactly these labels. */
 export function listsAlert(rule: AlertingRule, wanted: Labels): boolean {
   return findListedAlert(rule.alerts, wanted) !== undefined;

@@ -1,4 +1,4 @@
-import { buildRulesQuery, canProduce, listsAlert } from '@tocsin/api/alert-origin';
+import { buildRulesQuery, canProduce, isPrometheusRule, listsAlert } from '@tocsin/api/alert-origin';
 import type { AlertingRule, PrometheusResponse, RuleAlert, Rules } from '@tocsin/api/rules';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { parseJsonObject } from '../../receivers/sending/http-outcome';
@@ -124,7 +124,7 @@ export function findRuleAlert(
 ): { rule: EvaluatedRule; alert: EvaluatedAlert } | null {
   if (lookup.kind !== 'rules') return null;
   for (const rule of lookup.rules) {
-    if (rule.externalLabels !== undefined && !listsAlert(rule, labels)) continue;
+    if (isPrometheusRule(rule) && !listsAlert(rule, labels)) continue;
     const alert = rule.alerts?.find((one) => hasLabels(labels, one.labels));
     if (alert !== undefined) return { rule, alert };
   }
@@ -138,7 +138,7 @@ export function findRuleAlert(
 export function omitLaggingAlerts(lookup: RuleLookup, isFiring: (labels: Labels) => boolean): RuleLookup {
   if (lookup.kind !== 'rules') return lookup;
   const rules = lookup.rules.map((rule) => {
-    if (rule.externalLabels === undefined || rule.alerts === null) return rule;
+    if (!isPrometheusRule(rule) || rule.alerts === null) return rule;
     return { ...rule, alerts: rule.alerts.filter(({ state, labels }) => state === 'firing' || !isFiring(labels)) };
   });
   return { ...lookup, rules };

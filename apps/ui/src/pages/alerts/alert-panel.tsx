@@ -1,5 +1,5 @@
 import { ActionIcon, Button, Menu } from '@mantine/core';
-import { findListedAlert } from '@tocsin/api/alert-origin';
+import { findListedAlert, isPrometheusRule } from '@tocsin/api/alert-origin';
 import type { Alert } from '@tocsin/api/live-events';
 import type { EndedAlert } from '@tocsin/api/timeline';
 import { listUpcoming } from '@tocsin/api/upcoming';
@@ -260,7 +260,7 @@ function AlertGraph({ alert, isResolved }: ShownAlert) {
   if (!hasMetrics || rule === null || rule?.datasourceType === 'vlogs') return null;
   // The series has the labels from before alert relabeling.
   const evaluated = findListedAlert(rule?.alerts ?? null, labels)?.labels ?? labels;
-  const isOfPrometheus = rule?.externalLabels !== undefined;
+  const isOfPrometheus = rule !== undefined && isPrometheusRule(rule);
   return (
     <LazyConditionGraph
       expr={rule?.query ?? ''}
