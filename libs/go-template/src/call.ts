@@ -28,7 +28,10 @@ function readingSteps(value: Value): number {
   return plain instanceof GoList ? plain.items.length >> 4 : 0;
 }
 
-/** Calls a function. Exceptions are treated like Go's panics: they end the execution with an error at `node`. */
+/**
+ * Calls a function. Exceptions are treated like Go's panics: they end the execution with an error at `node`. Throws
+ * that error as an `ExecutionFailure`, and rethrows `LimitExceeded`.
+ */
 export function invoke(
   execution: Execution,
   of: Signature,

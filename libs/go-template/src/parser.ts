@@ -11,7 +11,10 @@ type ParseResult =
   | { readonly ok: true; readonly trees: ReadonlyMap<string, Tree> }
   | { readonly ok: false; readonly error: TemplateError };
 
-/** Parses a text. Unknown functions are errors. */
+/**
+ * Parses a template. Unknown functions are errors. Returns a failure for a syntax error, and throws only unexpected
+ * errors.
+ */
 export function parse(name: string, text: string, hasFunction: (name: string) => boolean): ParseResult {
   const trees = new Map<string, Tree>();
   const stream = new TokenStream(lex(text));

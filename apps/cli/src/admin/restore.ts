@@ -39,7 +39,10 @@ interface Snapshot extends SnapshotSummary {
   readonly isPlannedMove: boolean;
 }
 
-/** Runs `tocsin restore`, which replaces the state in Redis or in the data directory with a backup file. */
+/**
+ * Runs `tocsin restore`, which replaces the state in Redis or in the data directory with a backup file. Throws a
+ * `UsageError` if the backup can't be read or restored.
+ */
 export const restore: RunCommand = async (flags, [path = ''], console) => {
   const options = { ...readBackendOptions(flags), clock: machineClock, log: nullLog };
   const file = await open(path).catch(failToRead(path));

@@ -63,7 +63,10 @@ const UNKNOWN_PATH = '404 page not found';
 /** A limit that is far above the size of any real response. */
 const MAX_RESPONSE_BYTES = 1024 * 1024 * 1024;
 
-/** Calls the notifier at `--notifier.url`; returns its JSON response. */
+/**
+ * Calls the notifier at `--notifier.url`; returns its JSON response. Throws a `UsageError` if the request fails or the
+ * response isn't a notifier's.
+ */
 export async function callNotifier<Response>(flags: FlagValues, call: CliRequest): Promise<Response> {
   const response = parseJson(await callServer(flags, call));
   const { expectedField } = call;
@@ -73,7 +76,10 @@ export async function callNotifier<Response>(flags: FlagValues, call: CliRequest
   return response as Response;
 }
 
-/** Calls the evaluator at `--evaluator.url`; returns `data` of its response. */
+/**
+ * Calls the evaluator at `--evaluator.url`; returns `data` of its response. Throws a `UsageError` if the request fails
+ * or the response isn't an evaluator's.
+ */
 export async function callEvaluator<Data>(flags: FlagValues, call: CliRequest): Promise<Data> {
   const response = parseJson(await callServer(flags, call, 'evaluator.url')) as
     | { status?: string; data?: Data }
@@ -122,7 +128,7 @@ export async function callApi(baseUrl: string, call: CliRequest, options: CallOp
 
 /**
  * Like `callServer`, but streams the body of a successful response to `read`. `--timeout` limits only the wait for the
- * response headers, not the download.
+ * response headers, not the download. Throws a `UsageError` if the request fails, and rethrows the errors of `read`.
  */
 export async function downloadFromServer<Result>(
   flags: FlagValues,

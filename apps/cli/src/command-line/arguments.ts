@@ -54,6 +54,7 @@ export function parsePairs(texts: readonly string[], what: 'labels' | 'annotatio
 
 /**
  * Runs `act` for each ID, printing each `UsageError` and continuing. Returns the exit code, which is 1 if any failed.
+ * Rethrows any other error, and then skips the remaining IDs.
  */
 export async function forEachId(
   ids: readonly string[],

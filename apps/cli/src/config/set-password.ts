@@ -14,7 +14,11 @@ const COST = 10;
 const USERS = 'basic_auth_users';
 const SECTIONS = [USERS, 'tls_server_config', 'http_server_config', 'rate_limit'];
 
-/** Adds a user to a web configuration file, or changes the user's password. Creates the file if it is missing. */
+/**
+ * Adds a user to a web configuration file, or changes the user's password. Creates the file if it is missing. Throws a
+ * `UsageError` if the user name or password is invalid, or if the file can't be read or written or isn't a web
+ * configuration.
+ */
 export const setPassword: RunCommand = async (_flags, [file = '', user], console) => {
   if (user === undefined) {
     throw new UsageError('expected a file and a user, as in: tocsin set-password web.yml alice');

@@ -1,7 +1,10 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { type RunCommand, UsageError } from '../command-line/command';
 
-/** Runs `tocsin token`, which prints a new token and its line for the access file. It stores nothing. */
+/**
+ * Runs `tocsin token`, which prints a new token and its line for the access file. It stores nothing. Throws a
+ * `UsageError` if the name is invalid.
+ */
 export const createToken: RunCommand = (_flags, [name = ''], console) => {
   if (!/^\w[\w.-]*$/.test(name)) throw new UsageError('a name consists of letters, digits, _, ., and -');
   // The prefix lets secret scanners find a token that has leaked.

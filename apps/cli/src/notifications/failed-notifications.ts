@@ -20,7 +20,10 @@ export const listFailedNotifications: RunCommand = async (flags, _args, console)
   return 0;
 };
 
-/** Runs `tocsin failed-notifications show`. Standard output has only the request's body, so that it can be piped. */
+/**
+ * Runs `tocsin failed-notifications show`. Standard output has only the request's body, so that it can be piped. Throws
+ * a `UsageError` if the ID is missing or the request fails.
+ */
 export const showFailedNotification: RunCommand = async (flags, [id = ''], console) => {
   if (id === '') throw new UsageError('expected an ID; `tocsin failed-notifications` lists them');
   const failed = await request<FailedNotificationDetail>(flags, 'GET', `/${encodeURIComponent(id)}`);
@@ -46,7 +49,7 @@ function getBody({ request: sent }: FailedNotificationDetail): string {
 
 /**
  * Runs `tocsin failed-notifications retry`. The exit code is 1 if an ID can't be retried, or if the receiver has failed
- * notifications of which none can.
+ * notifications of which none can. Throws a `UsageError` for the latter, and unless it gets either IDs or `--receiver`.
  */
 export const retryFailedNotifications: RunCommand = async (flags, ids, console) => {
   const receiver = flags.text('receiver');

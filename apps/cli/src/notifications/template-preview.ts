@@ -29,7 +29,10 @@ const OMITTED_HEADERS: ReadonlySet<string> = new Set(['Date', 'Message-Id']);
 /** Tells a browser that a file is UTF-8. In a real email, a MIME header does that. */
 const BYTE_ORDER_MARK = '\uFEFF';
 
-/** Runs `tocsin template preview`. If one integration fails, it still shows the others, and exits with 1. */
+/**
+ * Runs `tocsin template preview`. Throws a `UsageError` if no receiver or person is named. If an integration fails, it
+ * shows the others and then throws.
+ */
 export const previewTemplates: RunCommand = async (flags, [receiver], console) => {
   if (receiver === undefined) throw new UsageError('the name of a receiver or person is required');
   const config = await loadLocalConfig(flags.text('config.file'), flags);

@@ -7,7 +7,10 @@ import { requireOk, type RunCommand, UsageError } from '../command-line/command'
 import type { FlagValues } from '../command-line/parse-flags';
 import { loadLocalConfig, rejectAddedFiles } from '../options/local-config';
 
-/** Runs `tocsin template render`, which works like `amtool template render` and needs no server. */
+/**
+ * Runs `tocsin template render`, which works like `amtool template render` and needs no server. Throws a `UsageError`
+ * if flags are missing or conflict, or if the template fails.
+ */
 export const renderTemplate: RunCommand = async (flags, _args, console) => {
   if (!flags.isSet('template.text')) throw new UsageError('--template.text is required');
   const language = flags.choice<TemplateLanguage | ''>('template.language');

@@ -3,7 +3,10 @@ import { LAYOUTS } from '@tocsin/notifier/receivers/templates/handlebars/hbs-lay
 import { type RunCommand, UsageError } from '../command-line/command';
 import { toLines } from '../command-line/text-output';
 
-/** Runs `tocsin template show`. It accepts `email`, `tocsin.email`, and `tocsin.email.hbs` for the same layout. */
+/**
+ * Runs `tocsin template show`. It accepts `email`, `tocsin.email`, and `tocsin.email.hbs` for the same layout. Throws a
+ * `UsageError` if there is no such layout.
+ */
 export const showTemplate: RunCommand = async (_flags, [wanted], console) => {
   const names = LAYOUTS.map(({ name }) => name);
   if (wanted === undefined) {

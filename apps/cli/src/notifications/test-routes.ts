@@ -22,7 +22,10 @@ import { type Console, requireOk, type RunCommand, UsageError } from '../command
 import type { FlagValues } from '../command-line/parse-flags';
 import { loadLocalConfig } from '../options/local-config';
 
-/** Runs `tocsin test routes`. See `docs/reference/test-files.md` for the format of the files. */
+/**
+ * Runs `tocsin test routes`. See `docs/reference/test-files.md` for the format of the files. Returns 1 if a test fails
+ * or a file is invalid, and throws only unexpected errors.
+ */
 export const testRoutes: RunCommand = async (flags, files, console) => {
   const count = { passed: 0, failed: 0 };
   let unreadable = 0;

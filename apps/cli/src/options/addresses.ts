@@ -69,7 +69,10 @@ export function readUrls(flags: FlagValues, name: string): string[] {
   return flags.texts(name).map((text) => checkHttpUrl(name, text));
 }
 
-/** Reads the TLS flags that the connections to Redis and to the datasource have in common. */
+/**
+ * Reads the TLS flags that the connections to Redis and to the datasource have in common. Throws a `UsageError` if only
+ * one of the certificate and the key is given.
+ */
 export function readTlsFlags(flags: FlagValues, server: 'redis' | 'datasource') {
   const read = (name: string): string => flags.text(`${server}.tls-${name}`);
   const certFile = read('cert-file');

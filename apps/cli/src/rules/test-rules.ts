@@ -17,7 +17,7 @@ import { type NotificationTester, openNotificationTester } from './test-rule-not
 
 /**
  * Runs `tocsin test rules`, with the output and exit codes of `promtool test rules`. Unlike promtool, it fails if it
- * has tested nothing.
+ * has tested nothing. Throws a `UsageError` if `--run` is invalid or matches no test.
  */
 export const testRules: RunCommand = async (flags, files, console) => {
   for (const pattern of flags.texts('run')) {

@@ -17,7 +17,10 @@ interface NotifierFlags {
   readonly passed: readonly Flag[];
 }
 
-/** Runs `tocsin shadow`: a notifier that follows an Alertmanager and sends nothing. */
+/**
+ * Runs `tocsin shadow`: a notifier that follows an Alertmanager and sends nothing. Throws a `UsageError` if a flag is
+ * invalid.
+ */
 export async function runShadow(flags: FlagValues, console: Console, known: NotifierFlags): Promise<number> {
   const replicas = readReplicas(flags);
   const intervalMs = flags.durationMs('interval');

@@ -22,7 +22,10 @@ const YEAR_MS = 365 * 24 * 60 * MINUTE_MS;
 /** How many unclear summaries an error lists. */
 const MAX_ERRORS = 10;
 
-/** Runs `tocsin check schedule`. Returns 1 if the schedule and the calendar differ. */
+/**
+ * Runs `tocsin check schedule`. Returns 1 if the schedule and the calendar differ. Throws a `UsageError` if an argument
+ * or configuration flag is missing, or if the calendar has no event in the coming year.
+ */
 export const checkSchedule: RunCommand = async (flags, [name = '', file], console) => {
   if (file === undefined) {
     throw new UsageError('expected a schedule and a calendar file, such as: tocsin check schedule db old.ics');

@@ -13,7 +13,10 @@ import { fetchSchedules, findSchedule } from './on-call';
 
 const PATH = '/api/tocsin/v1/overrides';
 
-/** Runs `tocsin override add`. Times are read and printed in the schedule's time zone, or else in the user's. */
+/**
+ * Runs `tocsin override add`. Times are read and printed in the schedule's time zone, or else in the user's. Throws a
+ * `UsageError` if the arguments are incomplete or the request fails.
+ */
 export const addOverride: RunCommand = async (flags, [schedule], console) => {
   if (flags.text('person') === '') throw new UsageError('add --person=NAME to say who goes on call');
   if (schedule === undefined && !flags.isSet('instead-of')) {

@@ -18,7 +18,8 @@ const VERBS = {
 
 /**
  * Runs `tocsin silence apply`. A file with mistakes changes nothing. If the server rejects an entry, the others are
- * still applied, and the exit code is 1.
+ * still applied, and the exit code is 1. Throws if the file can't be read, or if the server is unreachable or responds
+ * with a 5xx status. Earlier entries then stay applied.
  */
 export const applySilences: RunCommand = async (flags, [path = ''], console) => {
   const text = await readInput(path).catch(failToRead(path));

@@ -4,7 +4,10 @@ import { expireSilence, fetchSilences } from './silences';
 
 const SILENCE_ID = /^[\da-f]{8}-[\da-f-]{27}$/i;
 
-/** Runs `tocsin silence expire`. With IDs, it works like `amtool silence expire`. */
+/**
+ * Runs `tocsin silence expire`. With IDs, it works like `amtool silence expire`. Throws a `UsageError` if it gets no
+ * IDs, or gets matchers, without `--created-by`.
+ */
 export const expireSilences: RunCommand = (flags, args, console) => {
   if (flags.isSet('created-by')) return expireByAuthor(flags, args, console);
   if (args.length === 0 || args.some((arg) => /=|!~/.test(arg))) {

@@ -19,7 +19,10 @@ const NOT_EXECUTABLE = 126;
 const NOT_FOUND = 127;
 const SIGNALED = 128;
 
-/** Runs `tocsin silence run`, and returns the exit code of its command. */
+/**
+ * Runs `tocsin silence run`, and returns the exit code of its command. Throws before running the command if the
+ * arguments are invalid or the notifier rejects the silence. If the notifier is unavailable, the command runs anyway.
+ */
 export const runSilenced: RunCommand = async (flags, args, console) => {
   const dashAt = args.indexOf('--');
   const [program, ...programArgs] = args.slice(dashAt + 1);

@@ -40,7 +40,10 @@ export function formatPeriod(startMs: number, endMs: number): Pick<Silence, 'sta
   return { startsAt: formatRfc3339Millis(startMs), endsAt: formatRfc3339Millis(endMs) };
 }
 
-/** Like `parseSilenceArguments`, but reads no times. */
+/**
+ * Like `parseSilenceArguments`, but reads no times. Throws a `UsageError` if a matcher or annotation is invalid, or if
+ * a required comment is missing.
+ */
 export function parseSilenceContent(flags: FlagValues, args: readonly string[], user: string): SilenceContent {
   const matchers = parseMatcherArguments(args).map(matcherToApi);
   const comment = flags.text('comment');
@@ -167,6 +170,7 @@ function readEndMs(flags: FlagValues, startMs: number, nowMs: number, zone: Zone
   return readTimeFlag(flags, 'end', { ms: Math.max(startMs, nowMs), side: 'after', zone });
 }
 
+/** Returns the value of `--duration`. Throws a `UsageError` if it is 0. */
 export function durationFlagMs(flags: FlagValues): number {
   const ms = flags.durationMs('duration');
   if (ms === 0) throw new UsageError('silence duration must be greater than 0');

@@ -115,6 +115,7 @@ export function combineMatchers({ match, matchRe, matchers }: WrittenMatchers): 
   return Object.freeze([...equal, ...like, ...matchers].sort(compareMatchers));
 }
 
+/** Compiles a matcher that has passed validation. Throws a `TypeError` if its regex is invalid anyway. */
 export function compileValidMatcher(name: string, op: MatchOp, value: string): Matcher {
   const created = createMatcher(name, op, value);
   if (!created.ok) throw new TypeError(`invalid regex in a validated configuration: ${created.error}`);

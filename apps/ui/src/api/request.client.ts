@@ -108,7 +108,8 @@ export async function requestChange<Result>(
 
 /**
  * Sends a request for each item, four at a time, and returns the results in order. Without the limit, requests would
- * time out while they wait in the browser's own queue.
+ * time out while they wait in the browser's own queue. If requests fail, it throws one of their errors once no request
+ * is in flight.
  */
 export async function mapConcurrently<Item, Result>(
   items: readonly Item[],

@@ -25,6 +25,7 @@ const cache = new Map<string, Extract<CompiledRegex, { ok: true }>>();
 
 /**
  * Compiles a pattern with `compile`, converting RE2JS's exceptions into Go's error text. Allows duplicate group names.
+ * Rethrows any other exception.
  */
 export function compileWith<Regex>(pattern: string, compile: (pattern: string) => Regex): CompiledRegex<Regex> {
   try {

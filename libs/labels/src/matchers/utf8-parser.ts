@@ -4,8 +4,8 @@ import type { ParsedList } from './classic-parser';
 import { createMatcher, goSpace, type Matcher, type MatcherSource, type MatchOp, reservedChar } from './matcher';
 
 /**
- * Parses a list in the UTF-8 grammar. Columns in errors count characters. Source: Alertmanager
- * `matcher/parse.Matchers`.
+ * Parses a list in the UTF-8 grammar. Columns in errors count characters. Returns a failure for a syntax error, and
+ * throws only unexpected errors. Source: Alertmanager `matcher/parse.Matchers`.
  */
 export function parseUtf8Matchers(text: string, source?: MatcherSource): ParsedList {
   try {

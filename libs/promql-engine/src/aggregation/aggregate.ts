@@ -146,7 +146,7 @@ function groupLabels(series: SeriesLabels, { grouping, labels }: Grouping): Seri
 
 /**
  * Implements `count_values("name", …)`: counts how many series in each group have each sample value. The result carries
- * the sample value in the label `name`.
+ * the sample value in the label `name`. Throws an `EvaluationError` if `name` isn't a valid label name.
  */
 export function* countValues(vector: StepVector, { grouping, labels }: Aggregation, name: string): Sliced<StepVector> {
   if (!isValidLabelName(name, 'utf8')) throw new EvaluationError(`invalid label name ${quote(name)}`);

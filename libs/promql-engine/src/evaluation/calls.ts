@@ -18,7 +18,10 @@ import { histogramFraction, histogramQuantile, histogramQuantiles } from './hist
 import { evaluateInfo } from './info';
 import { evaluateWindows, selectInstant } from './selectors';
 
-/** Evaluates a function that returns an instant vector. */
+/**
+ * Evaluates a function that returns an instant vector. Throws an `EvaluationError` if the function isn't supported or
+ * rejects its arguments.
+ */
 export function* evaluateCall(context: Context, call: Call, steps: Steps): Sliced<StepVector> {
   const overRange = RANGE_FUNCTIONS.get(call.name);
   if (overRange !== undefined) return yield* callOverRange(context, call, overRange, steps);

@@ -68,7 +68,10 @@ function* evaluateScalarBinary(
   return yield* computeScalar(context, steps, (step) => compute(lefts[step]!, rights[step]!) ?? NaN);
 }
 
-/** Evaluates an expression for a scalar at each step. */
+/**
+ * Evaluates an expression for a scalar at each step. Throws if the expression isn't a scalar, or if evaluating an
+ * operand fails.
+ */
 export function* evaluateScalar(context: Context, expression: Expression, steps: Steps): Sliced<Float64Array> {
   switch (expression.kind) {
     case 'number':

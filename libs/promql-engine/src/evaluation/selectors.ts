@@ -40,6 +40,7 @@ export function* selectInstant(
 
 /**
  * Selects the series of a range selector, or evaluates a subquery. The samples are read later, one series at a time.
+ * Throws if the expression isn't a range vector, its range is invalid, or the subquery fails.
  */
 export function* selectRange(context: Context, expression: Expression, steps: Steps): Sliced<RangeVector> {
   switch (expression.kind) {

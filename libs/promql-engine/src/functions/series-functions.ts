@@ -13,7 +13,8 @@ import { mergeDuplicates } from '../vectors/vector-builder';
 
 /**
  * `label_replace(vector, target, replacement, source, regex)`: where the regex matches the whole value of the source
- * label, sets the target label to the replacement, in which `$1` and `${name}` stand for groups.
+ * label, sets the target label to the replacement, in which `$1` and `${name}` stand for groups. Throws an
+ * `EvaluationError` if the regex or the target's name is invalid, or if two resulting series collide.
  */
 export function* replaceLabel(
   vector: StepVector,

@@ -23,7 +23,7 @@ export function offsetMs(span: TimeSpan, times: QueryTimes): number {
   return typeof span === 'number' ? Math.trunc(span) : computeSpan(span, times);
 }
 
-/** The length of a range or step in whole ms. */
+/** Returns the length of a range or step in whole ms. Throws if a duration expression isn't positive. */
 export function lengthMs(span: TimeSpan, times: QueryTimes): number {
   if (typeof span === 'number') return Math.trunc(span);
   const length = computeSpan(span, times);

@@ -43,7 +43,10 @@ async function readHeartbeats({ redis, keys, clock }: RedisBackend): Promise<Map
   return heartbeats;
 }
 
-/** Returns all keys of an installation. It needs permission for `SCAN`, which Tocsin doesn't otherwise use. */
+/**
+ * Returns all keys of an installation. It needs permission for `SCAN`, which Tocsin doesn't otherwise use. Throws an
+ * `AppError` if the scan fails.
+ */
 export async function listKeys({ redis, keys }: RedisBackend): Promise<string[]> {
   // The key of a table with an empty name is the prefix that all keys share.
   const pattern = `${keys.rows('').replace(/[\\*?[\]]/g, '\\$&')}*`;

@@ -22,7 +22,7 @@ const INCLUDE = /^--@include (\w+)$/gm;
 
 /**
  * Creates a command from a Lua file. `file` is its name without `.lua`, and `snippets` replace its `--@include NAME`
- * lines.
+ * lines. Throws an `AppError` if the name is malformed or an included snippet is missing.
  */
 export function createLuaCommand(file: string, text: string, snippets: TextMap = {}): LuaCommand {
   const [, name, keys] = /^(\w+)-(\d+|N)$/.exec(file) ?? [];
