@@ -3,7 +3,7 @@ import { NO_BUILD } from '@tocsin/common/testing/no-build';
 import { createMatcher } from '@tocsin/labels/matchers/matcher';
 import { anIntegration, aNotifierConfig, aRoute } from '@tocsin/notifier/app/testing/a-config';
 import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
-import { toLinePartition } from '@tocsin/notifier/dispatch/delivery/phone-line.task';
+import { toLinePartition } from '@tocsin/notifier/dispatch/delivery/calls/phone-line.task';
 import { NotifierMetrics } from '@tocsin/notifier/dispatch/notifier.metrics';
 import { IntegrationRegistry } from '@tocsin/notifier/receivers/configured.integration';
 import { buildRouteTree } from '@tocsin/notifier/routing/route';

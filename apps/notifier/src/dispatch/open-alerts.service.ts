@@ -3,7 +3,7 @@ import { Clock } from '@tocsin/common/time/clock';
 import { AlertStore } from '../storage/alerts/alert-store';
 import type { AlertReference } from '../storage/notifications/notification-record';
 import { ActiveDispatch } from './active-dispatch';
-import { type ClosedAlerts, findClosedAlerts } from './delivery/call-content';
+import { type ClosedAlerts, findClosedAlerts } from './delivery/calls/call-content';
 import { CurrentSuppression } from './flush/current-suppression';
 import { OnCall } from './on-call';
 

@@ -3,7 +3,7 @@ import { chunk } from '@tocsin/common/collections';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { expireDeferred } from '../../dispatch/delivery/deferred-email';
-import { toLinePartition } from '../../dispatch/delivery/phone-line.task';
+import { toLinePartition } from '../../dispatch/delivery/calls/phone-line.task';
 import type { GroupRef } from '../../dispatch/groups';
 import { DeliveryQueue, FlushQueue } from '../../storage/notifications/due-queues';
 import { listDeferredArms, NotificationLog, type RecordChange } from '../../storage/notifications/notification-log';

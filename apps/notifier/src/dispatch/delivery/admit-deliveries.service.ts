@@ -5,10 +5,10 @@ import type { LeasedClaim } from '@tocsin/state/due-queue/due-runner.task';
 import { DeliveryQueue } from '../../storage/notifications/due-queues';
 import { ActiveDispatch } from '../active-dispatch';
 import { BuildNotificationService } from './build-notification.service';
-import type { CallPart } from './call-content';
+import type { CallPart } from './calls/call-content';
 import { type AdmittedDelivery, DeliveryGates } from './delivery-gates.service';
-import { type CallSeat, PhoneCall } from './phone-call.task';
-import { PhoneLine } from './phone-line.task';
+import { type CallSeat, PhoneCall } from './calls/phone-call.task';
+import { PhoneLine } from './calls/phone-line.task';
 import { SendNotificationService } from './send-notification.service';
 
 /** Counts due deliveries against the limits of their integrations, and combines those to one phone into one call. */

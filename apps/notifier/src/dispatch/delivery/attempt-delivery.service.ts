@@ -12,8 +12,8 @@ import {
 } from '../../storage/notifications/notification-record';
 import { OpenAlertsService } from '../open-alerts.service';
 import { buildNotification, BuildNotificationService } from './build-notification.service';
-import type { ClaimedDelivery } from './claimed-delivery';
-import { DeliveryOutcomesService } from './delivery-outcomes.service';
+import type { ClaimedDelivery } from './delivery-plan';
+import { RecordDeliveryService } from './record-delivery.service';
 import { type Delivery, DeliveryReportService } from './delivery-report.service';
 import type { DeliveryStep } from './record-transitions';
 import { SendNotificationService } from './send-notification.service';
@@ -29,7 +29,7 @@ export class AttemptDeliveryService {
     private readonly openAlerts: OpenAlertsService,
     private readonly builder: BuildNotificationService,
     private readonly sender: SendNotificationService,
-    private readonly outcomes: DeliveryOutcomesService,
+    private readonly outcomes: RecordDeliveryService,
     private readonly report: DeliveryReportService,
     private readonly clock: Clock,
   ) {

@@ -9,7 +9,7 @@ import {
 import { SilenceLookup } from '../../suppression/silences/silence-lookup';
 import { ActiveDispatch } from '../active-dispatch';
 import { NotificationActions, OnCall } from '../on-call';
-import type { ClaimedDelivery } from './claimed-delivery';
+import type { ClaimedDelivery } from './delivery-plan';
 import type { Delivery } from './delivery-report.service';
 import { getReceiverData } from './record-transitions';
 import { needsFallback } from './unfinished-attempts';

@@ -10,7 +10,7 @@ import {
   withoutDeferred,
 } from '../../storage/notifications/notification-record';
 import { BuildNotificationService } from './build-notification.service';
-import type { ClaimedDelivery } from './claimed-delivery';
+import type { ClaimedDelivery } from './delivery-plan';
 import { applyRetry, isOutdatedResolution, listStillMissed, mayRetry } from './deferred-email';
 import { DeliveryReportService } from './delivery-report.service';
 import { OutcomeRecorder } from './outcome-recorder.service';

@@ -9,9 +9,9 @@ import { ActiveDispatch } from '../active-dispatch';
 import { AttemptDeliveryService } from './attempt-delivery.service';
 import { DeferredEmailService } from './deferred-email.service';
 import { type AdmittedDelivery, DeliveryGates } from './delivery-gates.service';
-import { DeliveryOutcomesService } from './delivery-outcomes.service';
+import { RecordDeliveryService } from './record-delivery.service';
 import { FailoverService } from './failover.service';
-import type { CallSeat } from './phone-call.task';
+import type { CallSeat } from './calls/phone-call.task';
 import { decideDeliveryStep } from './record-transitions';
 import { extendDeadline, isRepeatedlyUnfinished } from './unfinished-attempts';
 
@@ -27,7 +27,7 @@ export class DeliveryStepService {
     private readonly failover: FailoverService,
     private readonly attempts: AttemptDeliveryService,
     private readonly deferredEmails: DeferredEmailService,
-    private readonly outcomes: DeliveryOutcomesService,
+    private readonly outcomes: RecordDeliveryService,
     private readonly clock: Clock,
   ) {
     this.startedAtMs = clock.nowMs();

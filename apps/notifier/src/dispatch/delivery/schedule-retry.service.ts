@@ -8,7 +8,7 @@ import { isNotifiedAsFiring, type NotificationRecord } from '../../storage/notif
 import { ActiveDispatch } from '../active-dispatch';
 import { decideFailover, type FailoverDecision } from '../failover/failover';
 import { Peers } from '../failover/peers';
-import type { ClaimedDelivery } from './claimed-delivery';
+import type { ClaimedDelivery } from './delivery-plan';
 import { DeliveryGates } from './delivery-gates.service';
 import { getCallDueMs, getDeliveryDueMs, getFloodPlace } from './delivery-order';
 import { applyFailover, applyFailure, setFailover } from './record-transitions';

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { aRoute } from '../../app/testing/a-config';
-import { anAlert } from '../../app/testing/an-alert';
-import { OnCallGroup } from '../../on-call/on-call-group';
-import { anAcknowledgement } from '../../on-call/testing/an-acknowledgement';
-import { buildRouteTree } from '../../routing/route';
-import type { GroupRef } from '../groups';
+import { aRoute } from '../../../app/testing/a-config';
+import { anAlert } from '../../../app/testing/an-alert';
+import { OnCallGroup } from '../../../on-call/on-call-group';
+import { anAcknowledgement } from '../../../on-call/testing/an-acknowledgement';
+import { buildRouteTree } from '../../../routing/route';
+import type { GroupRef } from '../../groups';
 import { findClosedAlerts } from './call-content';
-import { DeliveryFixture } from './testing/delivery-fixture';
+import { DeliveryFixture } from '../testing/delivery-fixture';
 
 const NOW = 1_000_000;
 const alert = { ...anAlert('a', { startsAtMs: 0, endsAtMs: NOW + 60_000 }), version: 1, settledIn: [] };

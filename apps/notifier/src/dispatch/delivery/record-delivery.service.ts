@@ -10,7 +10,7 @@ import type {
 } from '../../storage/notifications/notification-record';
 import { ActiveDispatch } from '../active-dispatch';
 import { planOnCallFlush, toEarlyFlushEntry } from '../groups';
-import type { ClaimedDelivery } from './claimed-delivery';
+import type { ClaimedDelivery } from './delivery-plan';
 import { addMissedRecipients } from './deferred-email';
 import { type Delivery, DeliveryReportService } from './delivery-report.service';
 import { OutcomeRecorder } from './outcome-recorder.service';
@@ -33,7 +33,7 @@ const POSTPONE_MS = 500;
  * follow. The methods throw if storage is unavailable.
  */
 @Injectable()
-export class DeliveryOutcomesService {
+export class RecordDeliveryService {
   constructor(
     private readonly active: ActiveDispatch,
     private readonly alertStore: AlertStore,

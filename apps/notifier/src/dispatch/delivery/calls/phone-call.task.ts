@@ -1,9 +1,9 @@
 import type { Clock } from '@tocsin/common/time/clock';
-import { type DeliveryOutcome, getRequestedWaitMs } from '../../storage/notifications/delivery';
+import { type DeliveryOutcome, getRequestedWaitMs } from '../../../storage/notifications/delivery';
 import { type CallPart, combineCallParts } from './call-content';
-import type { AdmittedDelivery } from './delivery-gates.service';
+import type { AdmittedDelivery } from '../delivery-gates.service';
 import type { PhoneLine } from './phone-line.task';
-import { getRetryDelayMs } from './record-transitions';
+import { getRetryDelayMs } from '../record-transitions';
 
 /** The result of an attempt to place a call. */
 export interface CallResult {

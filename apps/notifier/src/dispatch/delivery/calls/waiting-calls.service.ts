@@ -1,10 +1,10 @@
 import { Injectable } from '@nestjs/common';
 import { chunk } from '@tocsin/common/collections';
-import { DeliveryQueue } from '../../storage/notifications/due-queues';
-import { NotificationLog } from '../../storage/notifications/notification-log';
-import { isNotifiedAsFiring, NO_RECORD } from '../../storage/notifications/notification-record';
-import { OpenAlertsService } from '../open-alerts.service';
-import { DeliveryGates } from './delivery-gates.service';
+import { DeliveryQueue } from '../../../storage/notifications/due-queues';
+import { NotificationLog } from '../../../storage/notifications/notification-log';
+import { isNotifiedAsFiring, NO_RECORD } from '../../../storage/notifications/notification-record';
+import { OpenAlertsService } from '../../open-alerts.service';
+import { DeliveryGates } from '../delivery-gates.service';
 
 const MAX_BATCH = 128;
 

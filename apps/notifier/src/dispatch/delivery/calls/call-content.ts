@@ -2,13 +2,13 @@ import { indexBy } from '@tocsin/common/collections';
 import { ascending } from '@tocsin/common/order';
 import { isResolved } from '@tocsin/labels/alert';
 import { getSeverityRank } from '@tocsin/labels/severity';
-import type { StoredAlert } from '../../storage/alerts/alert-store';
-import type { Notification } from '../../storage/notifications/integration';
-import type { NotifiedAlert } from '../../storage/notifications/notification-record';
-import { findSuppressed, type Suppression } from '../../storage/notifications/suppression';
-import type { GroupOnCall } from '../flush-steps/flush';
-import type { GroupIndex } from '../groups';
-import type { Delivery } from './delivery-report.service';
+import type { StoredAlert } from '../../../storage/alerts/alert-store';
+import type { Notification } from '../../../storage/notifications/integration';
+import type { NotifiedAlert } from '../../../storage/notifications/notification-record';
+import { findSuppressed, type Suppression } from '../../../storage/notifications/suppression';
+import type { GroupOnCall } from '../../flush-steps/flush';
+import type { GroupIndex } from '../../groups';
+import type { Delivery } from '../delivery-report.service';
 
 /** One group's page in a phone call. */
 export interface CallPart {
