@@ -2,6 +2,7 @@
 import type { AlertView } from '../../storage/alerts/alert-store';
 import {
   type ExpandedNotification,
+  expandNotification,
   mapAlertLists,
   toAlertReference,
 } from '../../storage/notifications/alert-references';
@@ -14,6 +15,7 @@ import {
   type NotificationRecord,
   withoutDeferred,
 } from '../../storage/notifications/notification-record';
+import type { ClaimedDelivery, Plan } from './delivery-plan';
 import { getRetryDelayMs } from './record-transitions';
 
 const FIRST_RETRY_MS = 500;
@@ -34,6 +36,21 @@ export function addMissedRecipients(
   return { ...next, deferred: { notification, previous, recipients, retryAtMs: nowMs + FIRST_RETRY_MS } };
 }
 
+/** Plans one more retry for the deferred recipients, or gives up on them if it is too late. */
+export function planRecipientRetry(
+  claimed: ClaimedDelivery,
+  deferred: DeferredEmail,
+  alerts: AlertView,
+  nowMs: number,
+): Plan<'retry recipients' | 'recipients given up'> {
+  const { claim, record, integration } = claimed;
+  const pending = expandNotification(deferred.notification, alerts);
+  const isTooLate = !mayRetry(record, nowMs) || isOutdatedResolution(deferred, alerts);
+  if (pending === null || isTooLate) return { kind: 'recipients given up', claimed, deferred };
+  const delivery = { integration, groupId: claim.id, pending, previous: deferred.previous };
+  return { kind: 'retry recipients', claimed, deferred, delivery };
+}
+
 /**
  * Returns whether a deferred email is before its deadline, and still the group's latest. A notifier of 0.5.0, or one in
  * outage mode, can send a newer email without ending the retries, and even a failed email may have arrived.
@@ -48,7 +65,7 @@ export function mayRetry({ deferred, lastNotified, lastFailed }: NotificationRec
  * Returns whether the email says that everything is resolved, although one of its alerts has fired again. The record
  * doesn't show this yet if another notifier has sent the newer email in outage mode.
  */
-export function isOutdatedResolution({ notification }: DeferredEmail, alerts: Pick<AlertView, 'get'>): boolean {
+function isOutdatedResolution({ notification }: DeferredEmail, alerts: Pick<AlertView, 'get'>): boolean {
   if (notification.alerts.some(isNotifiedAsFiring)) return false;
   return notification.alerts.some(
     ({ fingerprint, startsAtMs }) => (alerts.get(fingerprint)?.startsAtMs ?? 0) > startsAtMs,

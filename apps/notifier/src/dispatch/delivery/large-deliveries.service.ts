@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { addCount, addOrDelete } from '@tocsin/common/collections';
+import { getOrAdd } from '@tocsin/common/collections';
 import { Clock, sleep } from '@tocsin/common/time/clock';
 import { pause } from '@tocsin/common/time/slices';
 import { measureLabels } from '@tocsin/labels/label-set';
@@ -44,20 +44,23 @@ export function isLargeNotification(references: readonly AlertReference[], alert
 export class LargeDeliveries {
   private nextTurn: Promise<void> = Promise.resolve();
   private isStopped = false;
-  private readonly runningByIntegration = new Map<string, number>();
+  private readonly runningByIntegration = new Map<string, Set<Claim>>();
 
   constructor(private readonly clock: Clock) {}
 
   /** Counts a delivery as running until `leave`. Returns false instead if its integration has no room for it. */
   tryEnter(claim: Claim): boolean {
-    const running = this.runningByIntegration.get(claim.partition) ?? 0;
-    if (running >= MAX_RUNNING) return false;
-    addCount(this.runningByIntegration, claim.partition);
+    const running = getOrAdd(this.runningByIntegration, claim.partition, () => new Set<Claim>());
+    if (running.size >= MAX_RUNNING) return false;
+    running.add(claim);
     return true;
   }
 
-  leave({ partition }: Claim): void {
-    addOrDelete(this.runningByIntegration, partition, -1);
+  /** Makes room for the next delivery. Does nothing if this `claim` object hasn't entered. */
+  leave(claim: Claim): void {
+    const running = this.runningByIntegration.get(claim.partition);
+    running?.delete(claim);
+    if (running?.size === 0) this.runningByIntegration.delete(claim.partition);
   }
 
   /** Resolves when the caller may start rendering. */

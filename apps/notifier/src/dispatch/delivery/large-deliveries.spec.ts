@@ -33,8 +33,11 @@ describe('LargeDeliveries', () => {
       dueMs: 0,
     });
     const deliveries = new LargeDeliveries(new FakeClock(0));
-    expect(['a', 'a', 'a', 'b'].map((key) => deliveries.tryEnter(aClaim(key)))).toEqual([true, true, false, true]);
-    deliveries.leave(aClaim('a'));
+    const claims = ['a', 'a', 'a', 'b'].map(aClaim);
+    expect(claims.map((claim) => deliveries.tryEnter(claim))).toEqual([true, true, false, true]);
+    deliveries.leave(claims[2]!);
+    expect(deliveries.tryEnter(aClaim('a'))).toBe(false);
+    deliveries.leave(claims[0]!);
     expect(deliveries.tryEnter(aClaim('a'))).toBe(true);
   });
 

@@ -1,0 +1,73 @@
+import { Injectable } from '@nestjs/common';
+import { getOrAdd } from '@tocsin/common/collections';
+import { Clock } from '@tocsin/common/time/clock';
+import type { Claim } from '@tocsin/state/due-queue/due-queue';
+import { DeliveryQueue } from '../../../storage/notifications/due-queues';
+import type { Integration } from '../../../storage/notifications/integration';
+import { isNotifiedAsFiring, type NotifiedAlert } from '../../../storage/notifications/notification-record';
+import { ActiveDispatch } from '../../active-dispatch';
+import { OpenAlertsService } from '../../open-alerts.service';
+import { BuildNotificationService } from '../build-notification.service';
+import { DeliveryGates } from '../delivery-gates.service';
+import type { Plan } from '../delivery-plan';
+import { SendNotificationService } from '../send-notification.service';
+import type { CallPart } from './call-content';
+import { type CallSeat, PhoneCall } from './phone-call.task';
+import { PhoneLine } from './phone-line.task';
+
+/**
+ * Connects phone calls to the sequence of a delivery. A page to a phone is loaded, decided, and recorded like any other
+ * notification, but it covers only the alerts that are still open, and it shares one request with the other due pages.
+ */
+@Injectable()
+export class PhoneCallsService {
+  constructor(
+    private readonly active: ActiveDispatch,
+    private readonly gates: DeliveryGates,
+    private readonly deliveryQueue: DeliveryQueue,
+    private readonly openAlerts: OpenAlertsService,
+    private readonly builder: BuildNotificationService,
+    private readonly sender: SendNotificationService,
+    private readonly clock: Clock,
+  ) {}
+
+  /**
+   * Admits one call for each phone among these queue entries, and returns the entries' seats. Entries of other
+   * integrations get none. The caller must call `leave` on each seat.
+   */
+  admit(claims: readonly Claim[], nowMs: number): ReadonlyMap<Claim, CallSeat> {
+    const { integrations } = this.active;
+    const callsByLine = new Map<string, PhoneCall>();
+    const seats = new Map<Claim, CallSeat>();
+    for (const claim of claims) {
+      const integration = integrations.byKey(claim.partition);
+      if (!integration?.takesOnlyPages) continue;
+      const lineKey = integrations.getLineKey(claim.partition);
+      const call = getOrAdd(callsByLine, lineKey, () => this.createCall(integration, lineKey, nowMs));
+      seats.set(claim, call.addSeat());
+    }
+    return seats;
+  }
+
+  /** Narrows a page to the alerts that are still open after its wait. Drops the page if there are none. */
+  keepOpenAlerts(page: Plan<'notify'>): Plan<'notify' | 'call dropped'> {
+    const { claimed } = page;
+    const { receiver } = page.pending.group;
+    const firing = page.alerts.filter(isNotifiedAsFiring);
+    const { resolvedOrSuppressed, acknowledged } = this.openAlerts.findClosed(claimed.claim.id, receiver, firing);
+    const isCurrent = ({ fingerprint }: NotifiedAlert): boolean => !resolvedOrSuppressed.has(fingerprint);
+    const alerts = firing.filter((alert) => isCurrent(alert) && !acknowledged.has(alert.fingerprint));
+    // The record must not list the alerts that were left out, so that they count as new if they return.
+    const pending = { ...page.pending, alerts: page.pending.alerts.filter(isCurrent) };
+    return alerts.length > 0 ? { ...page, pending, alerts } : { kind: 'call dropped', claimed, pending };
+  }
+
+  private createCall(phone: Integration, lineKey: string, nowMs: number): PhoneCall {
+    const { gates, deliveryQueue, builder, sender, clock } = this;
+    const { rate } = phone.limits;
+    const line = rate && new PhoneLine(deliveryQueue, lineKey, rate, clock);
+    const request = ({ delivery, notification }: CallPart) =>
+      sender.request(phone, delivery, builder.addActions(notification, delivery));
+    return new PhoneCall(gates.enter(phone.key, nowMs), line, request, clock);
+  }
+}
