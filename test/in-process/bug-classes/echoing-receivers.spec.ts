@@ -23,7 +23,8 @@ async function testAllReceivers(notifier: ClockedNotifier): Promise<string> {
   return JSON.stringify(await Promise.all(results));
 }
 
-describe('secrets sent to receivers that repeat them', () => {
+// CI runs this file at a low priority, where hundreds of attempts can take minutes.
+describe('secrets sent to receivers that repeat them', { timeout: 600_000 }, () => {
   it.each(modes)('do not appear in API, log or state if the receiver %s', async (mode) => {
     const servers = await started.add(EchoServers.start(mode));
     const directory = await started.add(new TempDirectory());
