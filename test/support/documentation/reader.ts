@@ -69,7 +69,8 @@ export class Reader {
 
   /** Returns what the command prints, and throws if it fails. */
   async run(command: string): Promise<string> {
-    const curl = 'curl() { command curl --fail --no-progress-meter "$@"; }';
+    // On an overloaded machine, Tocsin can respond with 503 and `Retry-After`.
+    const curl = 'curl() { command curl --fail --retry 3 --no-progress-meter "$@"; }';
     const shell = await this.spawn(`${curl}\n${this.exports}${command}\npwd > ~/.folder`, {
       TOCSIN_NOTIFIER_URL: `http://${this.notifier}`,
       TOCSIN_EVALUATOR_URL: `http://${this.evaluator}`,
