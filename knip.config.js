@@ -48,6 +48,6 @@ export default {
     // This worker thread is the only one whose types no file imports.
     'libs/state': { entry: ['src/disk/writer.worker.ts'] },
     // Vite puts this file in place of `re2js`.
-    'apps/ui': { entry: ['src/filter/regex-engine.client.ts'] },
+    'apps/ui': { entry: ['src/features/filter/regex-engine.ts'] },
   },
 };

@@ -3,7 +3,7 @@ import { GoTemplates } from '@tocsin/notifier/receivers/templates/go-templates';
 import { NotificationFacts } from '@tocsin/notifier/receivers/templates/notification-facts';
 import { type Rendering, renderMessage } from '@tocsin/notifier/receivers/templates/rendering';
 import { configOf } from '@tocsin/notifier/receivers/testing/built-integration';
-import { aNotification, aNotifiedAlert } from '@tocsin/notifier/storage/notifications/integration.contract';
+import { aNotification, aNotifiedAlert } from '@tocsin/notifier/receivers/integration.contract';
 import type { NotifiedAlert } from '@tocsin/notifier/storage/notifications/notification-record';
 import { realisticAlert } from '../support/alerts';
 import type { BenchRun } from './bench-case';

@@ -6,7 +6,7 @@ import { TestAuthority } from '@tocsin/http/testing/certificates';
 import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import type { NotifierOptions } from '@tocsin/notifier/app/notifier-options';
 import { ShadowConfigSource } from '@tocsin/notifier/insights/shadow/shadow-config.loader';
-import { LinkedActionsService } from '@tocsin/notifier/on-call/links/linked-actions.service';
+import { LinkedActionsService } from '@tocsin/notifier/on-call/actions/linked-actions.service';
 import { SlackPeer } from '@tocsin/notifier/receivers/integrations/slack/testing/slack-peer';
 import { TelegramPeer } from '@tocsin/notifier/receivers/integrations/telegram/testing/telegram-peer';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';

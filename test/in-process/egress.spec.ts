@@ -1,10 +1,10 @@
 import { type Log, nullLog } from '@tocsin/common/log/log';
 import { machineClock } from '@tocsin/common/time/clock';
-import { egressPolicy } from '@tocsin/http/client/egress.client';
+import { egressPolicy } from '@tocsin/http/client/egress';
 import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { DEFAULT_OPTIONS } from '@tocsin/notifier/app/testing/default-options';
 import { startNotifier } from '@tocsin/notifier/main';
-import { openBackend } from '@tocsin/state/instance/backend.client';
+import { openBackend } from '@tocsin/state/instance/backend';
 import { afterEach, describe, expect, it } from 'vitest';
 import { anAlert } from '../support/alerts';
 import { Started } from '../support/started';

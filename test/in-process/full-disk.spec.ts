@@ -1,7 +1,7 @@
 import { nullLog } from '@tocsin/common/log/log';
 import { DEFAULT_OPTIONS } from '@tocsin/notifier/app/testing/default-options';
 import { startNotifier } from '@tocsin/notifier/main';
-import { DiskStore } from '@tocsin/state/disk/disk-store.client';
+import { DiskStore } from '@tocsin/state/disk/disk-store';
 import { FaultyDisk } from '@tocsin/state/testing/faulty-disk';
 import { afterEach, describe, expect, it } from 'vitest';
 import { getAlerts, metric, postAlerts, postBody } from '../support/alertmanager-api';

@@ -1,4 +1,4 @@
-import { LAST_PUSHES } from '@tocsin/notifier/ingest/evaluator-client/datasource.client';
+import { LAST_PUSHES } from '@tocsin/notifier/evaluator-api/datasource.client';
 import { describe, expect, it } from 'vitest';
 import { runScript } from '../processes/conformance/promql/run-script';
 

@@ -5,7 +5,7 @@ import { HttpPeer, type ReceivedRequest } from '@tocsin/http/testing/http-peer';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import { AcknowledgeableGroups } from '@tocsin/notifier/on-call/acknowledgements/acknowledgeable-groups.service';
 import { builtIntegration } from '@tocsin/notifier/receivers/testing/built-integration';
-import { aNotification } from '@tocsin/notifier/storage/notifications/integration.contract';
+import { aNotification } from '@tocsin/notifier/receivers/integration.contract';
 import twilio from 'twilio';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Started } from '../support/started';

@@ -1,5 +1,5 @@
 import { HttpPeer } from '@tocsin/http/testing/http-peer';
-import { OtlpSink } from '@tocsin/notifier/dispatch/opentelemetry/testing/otlp-sink';
+import { OtlpSink } from '@tocsin/notifier/tracing/testing/otlp-sink';
 import { afterEach, describe, expect, it } from 'vitest';
 import { anAlert } from '../support/alerts';
 import { Started } from '../support/started';

@@ -2,7 +2,7 @@ import { createServer } from 'node:http';
 import type { Receivers } from '@tocsin/api/receivers';
 import type { Routes } from '@tocsin/api/routes';
 import { machineClock } from '@tocsin/common/time/clock';
-import { EvaluatorClient } from '@tocsin/notifier/ingest/evaluator-client/evaluator.client';
+import { EvaluatorClient } from '@tocsin/notifier/evaluator-api/evaluator.client';
 import { afterEach, describe, expect, it } from 'vitest';
 import { getPort } from '../support/get-port';
 import { Started } from '../support/started';

@@ -1,5 +1,5 @@
 import { machineClock } from '@tocsin/common/time/clock';
-import { startWriterThread } from '@tocsin/state/disk/writer.client';
+import { startWriterThread } from '@tocsin/state/disk/writer';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { InProcessNotifier } from './support/in-process-notifier';
 

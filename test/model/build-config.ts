@@ -4,8 +4,8 @@ import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
 import { IntegrationRegistry } from '@tocsin/notifier/receivers/configured.integration';
 import { keepRouteIds } from '@tocsin/notifier/routing/earlier-routes';
 import { buildRouteTree, type RouteSpec } from '@tocsin/notifier/routing/route';
-import { DEFAULT_LIMITS } from '@tocsin/notifier/storage/notifications/delivery';
-import type { Integration } from '@tocsin/notifier/storage/notifications/integration';
+import { DEFAULT_LIMITS } from '@tocsin/notifier/receivers/delivery';
+import type { Integration } from '@tocsin/notifier/receivers/integration';
 import type { RouteSpecification, Scenario } from './scenario';
 
 /** The configuration of a scenario. With `isNew`, it has another route that matches no alert, and the root groups by another label that no

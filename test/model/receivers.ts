@@ -1,5 +1,5 @@
-import type { DeliveryOutcome } from '@tocsin/notifier/storage/notifications/delivery';
-import type { Notification } from '@tocsin/notifier/storage/notifications/integration';
+import type { DeliveryOutcome } from '@tocsin/notifier/receivers/delivery';
+import type { Notification } from '@tocsin/notifier/receivers/integration';
 import { LEASE_MS } from '@tocsin/state/due-queue/due-queue';
 import { ALERTS, type Behavior } from './scenario';
 import type { SimulatedProcess, World } from './world';

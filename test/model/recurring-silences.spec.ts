@@ -3,7 +3,7 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { randomRuns, testSeeds } from '@tocsin/common/testing/random-runs';
 import { DiskRowStore } from '@tocsin/notifier/storage/shared-rows/disk-row.store';
 import { NO_TIMELINE } from '@tocsin/notifier/storage/timeline/timeline-event';
-import { SeriesService } from '@tocsin/notifier/suppression/silences/series.service';
+import { SeriesService } from '@tocsin/notifier/suppression/silences/recurring.service';
 import { getSilenceState } from '@tocsin/notifier/suppression/silences/silence';
 import { SILENCES } from '@tocsin/notifier/suppression/silences/silence-store';
 import { aSilence } from '@tocsin/notifier/suppression/silences/testing/a-silence';

@@ -1,4 +1,4 @@
-import type { ReplicatedRecord } from '@tocsin/notifier/app/storage-modes/replicated-notification-log.store';
+import type { ReplicatedRecord } from '@tocsin/notifier/cluster/replica/replicated-notification-log.store';
 import type {
   LoadedRecords,
   RecordWrite,

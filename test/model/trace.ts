@@ -1,7 +1,7 @@
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { NO_BUILD } from '@tocsin/common/testing/no-build';
 import type { Alert } from '@tocsin/labels/alert';
-import type { ReplicatedRecord } from '@tocsin/notifier/app/storage-modes/replicated-notification-log.store';
+import type { ReplicatedRecord } from '@tocsin/notifier/cluster/replica/replicated-notification-log.store';
 import { anAlert } from '@tocsin/notifier/app/testing/an-alert';
 import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
 import { NotifierMetrics } from '@tocsin/notifier/dispatch/notifier.metrics';

@@ -6,7 +6,7 @@ import { aDatasource } from '@tocsin/evaluator/testing/a-datasource';
 import { DEFAULT_OPTIONS } from '@tocsin/notifier/app/testing/default-options';
 import { type RunningNotifier, startNotifier } from '@tocsin/notifier/main';
 import { loadState } from '@tocsin/state/disk/load-state.service';
-import { type Backend, openBackend } from '@tocsin/state/instance/backend.client';
+import { type Backend, openBackend } from '@tocsin/state/instance/backend';
 import { Redis } from 'ioredis';
 import { MovableClock } from '../in-process/support/movable-clock';
 import { waitForApi } from '../support/alertmanager-api';

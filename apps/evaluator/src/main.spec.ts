@@ -6,7 +6,7 @@ import { machineClock } from '@tocsin/common/time/clock';
 import { DEFAULT_HTTP_CONFIG } from '@tocsin/http/client/http-config';
 import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import type { MetricsStore } from '@tocsin/promql-engine/metrics-store';
-import { type Backend, openBackend } from '@tocsin/state/instance/backend.client';
+import { type Backend, openBackend } from '@tocsin/state/instance/backend';
 import type { AlertsMessage } from '@tocsin/state/queue/alerts.queue';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { EvaluatorOptions } from './app/evaluator-options';

@@ -7,7 +7,7 @@ import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { machineClock } from '@tocsin/common/time/clock';
 import type { ApiRequest } from '@tocsin/http/server/api-handler';
 import type { MetricsStore } from '@tocsin/promql-engine/metrics-store';
-import { type Backend, openBackend } from '@tocsin/state/instance/backend.client';
+import { type Backend, openBackend } from '@tocsin/state/instance/backend';
 import { hashSync } from 'bcryptjs';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { EvaluatorOptions } from './app/evaluator-options';

@@ -1,5 +1,5 @@
 import type { TargetsHealth } from '@tocsin/api/health';
-import type { CallResult } from '@tocsin/common/worker/channel.client';
+import type { CallResult } from '@tocsin/common/worker/channel';
 import type { ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { QueryResult } from './query-result';

@@ -3,7 +3,7 @@ import { type Log, createFailureLog } from '@tocsin/common/log/log';
 import { getBackoffMs } from '@tocsin/common/time/backoff';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import { pause } from '@tocsin/common/time/slices';
-import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import type { HttpClientOptions } from '@tocsin/http/client/http-client';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-config';
 import { RemoteWriteClient, type WriteOutcome } from './remote-write.client';

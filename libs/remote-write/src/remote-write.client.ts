@@ -1,7 +1,7 @@
 import { compress } from '@tocsin/common/snappy/snappy';
 import type { Clock } from '@tocsin/common/time/clock';
 import { isSecretName } from '@tocsin/config/secret';
-import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client';
 import {
   displayUrl,
   excerpt,

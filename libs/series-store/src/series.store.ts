@@ -4,7 +4,7 @@ import type { Clock } from '@tocsin/common/time/clock';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { runInSlices } from '@tocsin/common/time/slices';
 import type { Labels } from '@tocsin/labels/label-set';
-import { isReadOnlyError, lockDirectory, makeDirectory } from '@tocsin/state/disk/directory-lock.client';
+import { isReadOnlyError, lockDirectory, makeDirectory } from '@tocsin/state/disk/directory-lock';
 import { SeriesTableCache, loadChunks, loadLog } from './disk/load-part';
 import { LogFollower, type LogPosition } from './disk/log-follower.client';
 import { SampleLog } from './disk/sample-log.store';

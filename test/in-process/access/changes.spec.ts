@@ -4,7 +4,7 @@ import type { FailedNotifications } from '@tocsin/api/receivers';
 import type { SavedSilence, Silence } from '@tocsin/api/silences';
 import { AppError } from '@tocsin/common/errors/app-error';
 import { STORAGE_FULL } from '@tocsin/common/errors/disk.errors';
-import { DiskStore } from '@tocsin/state/disk/disk-store.client';
+import { DiskStore } from '@tocsin/state/disk/disk-store';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { Started } from '../../support/started';
 import { waitFor } from '../../support/wait-for';

@@ -10,7 +10,7 @@ import type { NotifierOptions } from '@tocsin/notifier/app/notifier-options';
 import { DEFAULT_OPTIONS } from '@tocsin/notifier/app/testing/default-options';
 import { type RunningNotifier, startNotifier } from '@tocsin/notifier/main';
 import type { MetricsStore } from '@tocsin/promql-engine/metrics-store';
-import { type Backend, openBackend } from '@tocsin/state/instance/backend.client';
+import { type Backend, openBackend } from '@tocsin/state/instance/backend';
 import { hashSync } from 'bcryptjs';
 import { CLIENT_SECRET } from '../../support/openid-provider';
 import { TempDirectory } from '../../support/temp-directory';

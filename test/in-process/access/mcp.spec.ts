@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { Client, StreamableHTTPClientTransport } from '@modelcontextprotocol/client';
-import { TOOLS } from '@tocsin/notifier/app/mcp/tools.handler';
+import { TOOLS } from '@tocsin/notifier/web/mcp/tools.handler';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { waitFor } from '../../support/wait-for';
 import { aSilence, bearer, call, type Headers, Installation, tokens } from './installation';

@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 import { Controller, Get, Module } from '@nestjs/common';
 import { type Me, ROLES } from '@tocsin/api/access';
 import { nullLog } from '@tocsin/common/log/log';
-import { HttpServer } from '@tocsin/http/server/http-server.handler';
+import { HttpServer } from '@tocsin/http/server/http-server';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { evaluatorRoutes, notifierRoutes, type Route } from '../../support/routes';
 import { Started } from '../../support/started';

@@ -1,9 +1,9 @@
 import type { TargetsHealth } from '@tocsin/api/health';
 import { type RunningEvaluator, startEvaluator } from '@tocsin/evaluator/main';
 import { DEFAULT_OPTIONS } from '@tocsin/notifier/app/testing/default-options';
-import type { KnownEvaluator } from '@tocsin/notifier/ingest/evaluator-client/evaluator.client';
+import type { KnownEvaluator } from '@tocsin/notifier/evaluator-api/evaluator.client';
 import type { MetricsStore } from '@tocsin/promql-engine/metrics-store';
-import type { DiskStore } from '@tocsin/state/disk/disk-store.client';
+import type { DiskStore } from '@tocsin/state/disk/disk-store';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import type { Started } from '../../support/started';
 import { NotifierRun } from '../support/notifier-run';

@@ -5,7 +5,7 @@ import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { NotifierOptions } from '@tocsin/notifier/app/notifier-options';
 import { DEFAULT_OPTIONS } from '@tocsin/notifier/app/testing/default-options';
 import { type RunningNotifier, startNotifier } from '@tocsin/notifier/main';
-import type { DiskStore } from '@tocsin/state/disk/disk-store.client';
+import type { DiskStore } from '@tocsin/state/disk/disk-store';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import type { AlertsMessage } from '@tocsin/state/queue/alerts.queue';
 import { TempDirectory } from '../../support/temp-directory';

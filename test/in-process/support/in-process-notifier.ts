@@ -6,7 +6,7 @@ import type { NotifierOptions } from '@tocsin/notifier/app/notifier-options';
 import { DEFAULT_OPTIONS } from '@tocsin/notifier/app/testing/default-options';
 import { type RunningNotifier, startNotifier } from '@tocsin/notifier/main';
 import { getStoredNames, type RowKind, toRowKey } from '@tocsin/notifier/storage/shared-rows/row-store';
-import { type Backend, openBackend } from '@tocsin/state/instance/backend.client';
+import { type Backend, openBackend } from '@tocsin/state/instance/backend';
 import { waitForApi } from '../../support/alertmanager-api';
 import type { RedisEndpoint } from '../../support/redis';
 import { TempDirectory } from '../../support/temp-directory';

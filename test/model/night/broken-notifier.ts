@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import type { DeliveryOutcome } from '@tocsin/notifier/storage/notifications/delivery';
+import type { DeliveryOutcome } from '@tocsin/notifier/receivers/delivery';
 import { randomFrom } from '../../support/random';
 import { type BrokenNotifier, type Night, SECOND_MS } from './night';
 

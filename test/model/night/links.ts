@@ -1,10 +1,10 @@
 import { nullLog } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { Delivery } from '@tocsin/notifier/dispatch/delivery/delivery-report.service';
-import { createActionTokens } from '@tocsin/notifier/on-call/links/action-links';
-import { LINKED_ALERTS } from '@tocsin/notifier/on-call/links/linked-alerts';
-import { LinkedAlertsService } from '@tocsin/notifier/on-call/links/linked-alerts.service';
-import type { Notification } from '@tocsin/notifier/storage/notifications/integration';
+import { createActionTokens } from '@tocsin/notifier/on-call/actions/action-links';
+import { LINKED_ALERTS } from '@tocsin/notifier/on-call/actions/linked-alerts';
+import { LinkedAlertsService } from '@tocsin/notifier/on-call/actions/linked-alerts.service';
+import type { Notification } from '@tocsin/notifier/receivers/integration';
 import { isNotifiedAsFiring } from '@tocsin/notifier/storage/notifications/notification-record';
 import { DiskRowStore } from '@tocsin/notifier/storage/shared-rows/disk-row.store';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';

@@ -7,7 +7,7 @@ import { toLinePartition } from '@tocsin/notifier/dispatch/delivery/calls/phone-
 import { NotifierMetrics } from '@tocsin/notifier/dispatch/notifier.metrics';
 import { IntegrationRegistry } from '@tocsin/notifier/receivers/configured.integration';
 import { buildRouteTree } from '@tocsin/notifier/routing/route';
-import { DEFAULT_LIMITS } from '@tocsin/notifier/storage/notifications/delivery';
+import { DEFAULT_LIMITS } from '@tocsin/notifier/receivers/delivery';
 import { type DueQueue, LEASE_MS, POISON_INTERVAL_MS } from '@tocsin/state/due-queue/due-queue';
 import { STEADY_MS } from '@tocsin/state/redis/grace-period';
 import { randomFrom } from '../../support/random';

@@ -5,7 +5,7 @@ import type { Labels } from '@tocsin/labels/label-set';
 import { compareFlushOrder } from '@tocsin/notifier/dispatch/groups';
 import { encodeAlertsMessage } from '@tocsin/notifier/receivers/integrations/webhook/webhook.integration';
 import { NotificationFacts } from '@tocsin/notifier/receivers/templates/notification-facts';
-import { aNotifiedAlert } from '@tocsin/notifier/storage/notifications/integration.contract';
+import { aNotifiedAlert } from '@tocsin/notifier/receivers/integration.contract';
 import type { NotifiedAlert } from '@tocsin/notifier/storage/notifications/notification-record';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Alertmanager } from '../../support/alertmanager';

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { GoTemplates } from '@tocsin/notifier/receivers/templates/go-templates';
 import { NotificationFacts } from '@tocsin/notifier/receivers/templates/notification-facts';
-import { aNotification, aNotifiedAlert } from '@tocsin/notifier/storage/notifications/integration.contract';
+import { aNotification, aNotifiedAlert } from '@tocsin/notifier/receivers/integration.contract';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
   ORACLE_DEFAULTS,

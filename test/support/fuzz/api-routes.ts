@@ -69,7 +69,7 @@ export class ApiRoute {
 export function listApiRoutes(): ApiRoute[] {
   const filesByBase = {
     '/api/tocsin/v1': 'docs/schemas/openapi.json',
-    '/api/v2': 'apps/notifier/src/app/status/openapi.json',
+    '/api/v2': 'apps/notifier/src/web/status/openapi.json',
   };
   return Object.entries(filesByBase).flatMap(([base, file]) => {
     const text = readFileSync(new URL(`../../../${file}`, import.meta.url), 'utf8');

@@ -4,7 +4,7 @@ import { type FileHandle, open, rename, rm } from 'node:fs/promises';
 import type { Readable } from 'node:stream';
 import { describeFileError } from '@tocsin/common/errors/input-errors';
 import { describeError } from '@tocsin/common/log/log';
-import { checkSnapshot } from '@tocsin/state/backup/snapshot-stream.client';
+import { checkSnapshot } from '@tocsin/state/backup/snapshot-stream';
 import { PRIVATE_FILE_MODE } from '@tocsin/state/disk/private-files.store';
 import { downloadFromServer } from '../client/call-api';
 import { type RunCommand, UsageError } from '../command-line/command';

@@ -1,4 +1,4 @@
-import type { SnapshotSummary } from '@tocsin/state/backup/snapshot-stream.client';
+import type { SnapshotSummary } from '@tocsin/state/backup/snapshot-stream';
 
 /** The kinds of snapshot entries that the summary shows, with their display names. */
 const NAMES_BY_KIND = [

@@ -3,9 +3,9 @@ import type { Readable } from 'node:stream';
 import { extractErrorMessage, parseJson } from '@tocsin/common/json';
 import { describeError } from '@tocsin/common/log/log';
 import { machineClock } from '@tocsin/common/time/clock';
-import type { HttpClient, HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import type { HttpClient, HttpClientOptions } from '@tocsin/http/client/http-client';
 import { DEFAULT_HTTP_CONFIG, type HttpConfig, NO_PROXY_CONFIG } from '@tocsin/http/client/http-config';
-import { getUrlBasicCredentials } from '@tocsin/http/client/http-credentials.client';
+import { getUrlBasicCredentials } from '@tocsin/http/client/http-credentials';
 import {
   getHeader,
   type HttpResponse,
@@ -221,7 +221,7 @@ async function loadClientConfig(file: string): Promise<HttpConfig> {
 
 async function createClient(config: HttpConfig, file: string): Promise<HttpClient> {
   // Imported only if needed, so that other commands start faster.
-  const { HttpClient } = await import('@tocsin/http/client/http-client.client');
+  const { HttpClient } = await import('@tocsin/http/client/http-client');
   try {
     return new HttpClient(config, HTTP_OPTIONS);
   } catch (error) {

@@ -92,7 +92,7 @@ async function checkReferencedFiles(
     }
   }
   // Create the HTTP clients as a server does at startup, to detect invalid certificates and keys.
-  const { HttpClient } = await import('@tocsin/http/client/http-client.client');
+  const { HttpClient } = await import('@tocsin/http/client/http-client');
   try {
     for (const { http } of problems.length > 0 ? [] : receivers) await new HttpClient(http, HTTP_OPTIONS).close();
   } catch (error) {

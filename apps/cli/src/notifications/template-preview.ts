@@ -11,10 +11,10 @@ import {
   type Sample,
 } from '@tocsin/notifier/insights/explain/templates/preview-notification';
 import { type MessagePreview, previewMessage } from '@tocsin/notifier/insights/explain/templates/preview.sender';
-import { describeUnknownIntegration } from '@tocsin/notifier/insights/explain/test-notifications/test-notification';
+import { describeUnknownIntegration } from '@tocsin/notifier/insights/receiver-health/test-notification';
 import type { IntegrationConfig } from '@tocsin/notifier/receivers/integration-kinds';
 import type { NotificationFacts } from '@tocsin/notifier/receivers/templates/notification-facts';
-import { integrationKey } from '@tocsin/notifier/storage/notifications/integration';
+import { integrationKey } from '@tocsin/notifier/receivers/integration';
 import { stringify } from 'yaml';
 import { HTTP_OPTIONS } from '../client/call-api';
 import { type RunCommand, UsageError } from '../command-line/command';

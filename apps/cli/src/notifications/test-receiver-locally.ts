@@ -11,8 +11,8 @@ import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
 import {
   describeUnknownIntegration,
   type TestRequest,
-} from '@tocsin/notifier/insights/explain/test-notifications/test-notification';
-import { TestNotificationsService } from '@tocsin/notifier/insights/explain/test-notifications/test-notifications.service';
+} from '@tocsin/notifier/insights/receiver-health/test-notification';
+import { TestNotificationsService } from '@tocsin/notifier/insights/receiver-health/test-notifications.service';
 import { NO_TIMELINE } from '@tocsin/notifier/storage/timeline/timeline-event';
 import { HTTP_OPTIONS } from '../client/call-api';
 import { UsageError } from '../command-line/command';

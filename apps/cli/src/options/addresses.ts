@@ -1,6 +1,6 @@
 import { hideUrlSecrets } from '@tocsin/config/secret';
 import { parseListenAddress, type TcpAddress } from '@tocsin/http/server/listen-address';
-import type { RedisCredentials } from '@tocsin/state/redis/redis-credentials.client';
+import type { RedisCredentials } from '@tocsin/state/redis/redis-credentials';
 import { parseRedisUrl } from '@tocsin/state/redis/redis-url';
 import { requireOk, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';

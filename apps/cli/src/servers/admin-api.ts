@@ -1,6 +1,6 @@
 import type { RunningMetrics } from '@tocsin/metrics/main';
 import type { AdminApi } from '@tocsin/state/backup/snapshot.controller';
-import type { Backend } from '@tocsin/state/instance/backend.client';
+import type { Backend } from '@tocsin/state/instance/backend';
 import type { FlagValues } from '../command-line/parse-flags';
 
 /**

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ConfigReloader } from '@tocsin/common/lifecycle/config-reloader.task';
+import { ConfigReloader } from '@tocsin/common/lifecycle/config-reloader';
 import { type Clock, machineClock } from '@tocsin/common/time/clock';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import type { RunningServer, StartServers } from './serve';

@@ -9,7 +9,7 @@ import { filterEntries } from '@tocsin/common/records';
 import { joinNonEmpty } from '@tocsin/common/text';
 import type { TextMap } from '@tocsin/go/maps';
 import { formatHostPort, type TcpAddress } from '@tocsin/http/server/listen-address';
-import { resolveHost } from '@tocsin/http/server/listener.client';
+import { resolveHost } from '@tocsin/http/server/listener';
 import { NO_DATA } from '@tocsin/labels/alert';
 import * as z from 'zod';
 import { type RunCommand, UsageError } from '../command-line/command';

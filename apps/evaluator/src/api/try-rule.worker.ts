@@ -1,6 +1,6 @@
 import { isRecord } from '@tocsin/common/json';
 import { machineClock } from '@tocsin/common/time/clock';
-import type { CallMain } from '@tocsin/common/worker/channel.client';
+import type { CallMain } from '@tocsin/common/worker/channel';
 import { serveTasks } from '@tocsin/common/worker/serve.worker';
 import { formatFloat } from '@tocsin/go/number/format-float';
 import { formatRfc3339Nano } from '@tocsin/go/time/rfc3339';

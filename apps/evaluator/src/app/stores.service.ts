@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { RELAXED_WRITE_MS } from '@tocsin/state/disk/disk-table';
 import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
-import { DiskBackend } from '@tocsin/state/instance/backend.client';
+import { DiskBackend } from '@tocsin/state/instance/backend';
 import { Instance, type InstanceRegistry, SingleInstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import { NO_OUTAGE, type OutageMode } from '../cluster/outage-mode';
 import { openDiskSamples } from '../recording/remote-write/disk-sample-queue';

@@ -1,6 +1,6 @@
 import { describeError } from '@tocsin/common/log/log';
 import { runInSlices } from '@tocsin/common/time/slices';
-import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import type { HttpClientOptions } from '@tocsin/http/client/http-client';
 import { type LoadedRules, ParsedRuleFiles, parseRuleFiles, type RuleParseOptions } from './parse-rule-files';
 import { readRuleTexts } from './rule-texts.loader';
 import type { ValidRulesStore } from './valid-rules.store';

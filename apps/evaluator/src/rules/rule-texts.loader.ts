@@ -8,7 +8,7 @@ import { hideUrlSecrets } from '@tocsin/config/secret';
 import { readTextFile } from '@tocsin/config/text-file.loader';
 import { type Failures, type Result, type TextResult, toFailure } from '@tocsin/go/failure';
 import { quote } from '@tocsin/go/text/quote';
-import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client';
 import { DEFAULT_HTTP_CONFIG } from '@tocsin/http/client/http-config';
 import { NO_SHARED_TEMPLATES, parseSharedTemplates, type SharedTemplates } from './rule-template';
 

@@ -1,6 +1,6 @@
 import { BullModule } from '@nestjs/bullmq';
 import { type DynamicModule, Global, Module } from '@nestjs/common';
-import type { RedisBackend } from '@tocsin/state/instance/backend.client';
+import type { RedisBackend } from '@tocsin/state/instance/backend';
 import { alertsQueue } from '@tocsin/state/queue/alerts.queue';
 import { getQueueOptions } from '@tocsin/state/queue/bullmq-producer';
 import { AlertsQueueProducer } from './alerts-queue.client';

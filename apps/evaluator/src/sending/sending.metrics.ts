@@ -1,9 +1,9 @@
 import { Injectable, type OnModuleInit } from '@nestjs/common';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { resultWithin } from '@tocsin/common/time/clock';
-import type { RedisBackend } from '@tocsin/state/instance/backend.client';
+import type { RedisBackend } from '@tocsin/state/instance/backend';
 import { Platform } from '@tocsin/state/instance/platform';
-import { readAlertsQueueStatus } from '@tocsin/state/queue/queue-status.client';
+import { readAlertsQueueStatus } from '@tocsin/state/queue/queue-status';
 import { observeAlertsQueue } from '@tocsin/state/queue/queue.metrics';
 import { OutageMode } from '../cluster/outage-mode';
 import { EvaluatorMetrics } from '../rules/metrics/evaluator.metrics';

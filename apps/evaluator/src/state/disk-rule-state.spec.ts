@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import { DiskStore } from '@tocsin/state/disk/disk-store.client';
+import { DiskStore } from '@tocsin/state/disk/disk-store';
 import { describe, expect, it, vi } from 'vitest';
 import { memoryStore } from '../testing/memory-store';
 import { DiskRuleStateStore } from './disk-rule-state.store';

@@ -1,5 +1,5 @@
-import type { RedisConnection } from '@tocsin/state/redis/redis-connection.client';
-import { watchMaxMemory } from '@tocsin/state/redis/redis-server.client';
+import type { RedisConnection } from '@tocsin/state/redis/redis-connection';
+import { watchMaxMemory } from '@tocsin/state/redis/redis-server';
 import { RuleBudget } from './rule-budget';
 
 /** The option that limits the state of rules. */

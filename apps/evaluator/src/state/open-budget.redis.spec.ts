@@ -1,5 +1,5 @@
 import { nullLog } from '@tocsin/common/log/log';
-import { RedisConnection } from '@tocsin/state/redis/redis-connection.client';
+import { RedisConnection } from '@tocsin/state/redis/redis-connection';
 import { RedisServer } from '@tocsin/state/testing/redis-server';
 import { describe, expect, it } from 'vitest';
 import { openBudget } from './open-budget.client';

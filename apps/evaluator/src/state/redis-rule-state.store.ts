@@ -1,6 +1,6 @@
 import { chunk } from '@tocsin/common/collections';
 import { createLuaCommand, runLua } from '@tocsin/state/redis/lua-command.loader';
-import type { RedisConnection } from '@tocsin/state/redis/redis-connection.client';
+import type { RedisConnection } from '@tocsin/state/redis/redis-connection';
 import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
 import loadRuleStateText from './commands/loadRuleState-1.lua';
 import saveRuleStateText from './commands/saveRuleState-1.lua';

@@ -1,4 +1,4 @@
-import type { DiskStore } from '@tocsin/state/disk/disk-store.client';
+import type { DiskStore } from '@tocsin/state/disk/disk-store';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 
 /** An in-memory store whose commits succeed immediately, unless `failing` is set. */

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import type { EntryChecks, EntryWriters, SnapshotEntry } from '@tocsin/state/backup/snapshot';
-import { makeDirectory } from '@tocsin/state/disk/directory-lock.client';
-import { DiskStore } from '@tocsin/state/disk/disk-store.client';
-import type { Backend } from '@tocsin/state/instance/backend.client';
+import { makeDirectory } from '@tocsin/state/disk/directory-lock';
+import { DiskStore } from '@tocsin/state/disk/disk-store';
+import type { Backend } from '@tocsin/state/instance/backend';
 import { DiskPushedGroupStore } from './disk-pushed-group.store';
 import type { PushedGroupRow, PushedGroupStore } from './pushed-group.store';
 import { RedisPushedGroupStore } from './redis-pushed-group.store';

@@ -1,6 +1,6 @@
 import { findMax } from '@tocsin/common/collections';
 import { createLuaCommand, runLua } from '@tocsin/state/redis/lua-command.loader';
-import type { RedisConnection } from '@tocsin/state/redis/redis-connection.client';
+import type { RedisConnection } from '@tocsin/state/redis/redis-connection';
 import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
 import writePushedGroupText from './commands/writePushedGroup-2.lua';
 import {

@@ -1,6 +1,6 @@
 import { compress, uncompress } from '@tocsin/common/snappy/snappy';
 import { getOldestKeptId } from '@tocsin/state/redis/oldest-kept-id';
-import type { RedisConnection } from '@tocsin/state/redis/redis-connection.client';
+import type { RedisConnection } from '@tocsin/state/redis/redis-connection';
 import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
 
 /** Shares the series of rules between evaluators, as remote write requests of version 1.0 without compression. */

@@ -1,5 +1,5 @@
 import { createFailureLog, type FailureLog } from '@tocsin/common/log/log';
-import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import type { HttpClientOptions } from '@tocsin/http/client/http-client';
 import type { TargetGroup } from '@tocsin/prometheus-config/discovery/target-group';
 import type { ScrapeConfig } from '@tocsin/prometheus-config/scrape-config';
 import type { EndedTargets } from './ended-targets.task';

@@ -1,6 +1,6 @@
 import type { BuildInfo } from '@tocsin/common/metrics/build-info';
-import type { RedisTlsSettings } from '@tocsin/state/instance/redis-certificates.client';
-import type { RedisCredentials } from '@tocsin/state/redis/redis-credentials.client';
+import type { RedisTlsSettings } from '@tocsin/state/instance/redis-certificates';
+import type { RedisCredentials } from '@tocsin/state/redis/redis-credentials';
 import type { Features } from '@tocsin/promql/features';
 
 /** The settings of the built-in metrics store. They are plain data, because they are copied to its thread. */

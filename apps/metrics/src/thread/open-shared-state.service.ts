@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import type { Log } from '@tocsin/common/log/log';
 import { type Clock, resultWithin } from '@tocsin/common/time/clock';
-import type { DiskStore } from '@tocsin/state/disk/disk-store.client';
-import { loadRedisCertificates } from '@tocsin/state/instance/redis-certificates.client';
+import type { DiskStore } from '@tocsin/state/disk/disk-store';
+import { loadRedisCertificates } from '@tocsin/state/instance/redis-certificates';
 import { redisKeys } from '@tocsin/state/redis/redis-keys';
 import { DiskPushedGroupStore } from '../pushing/disk-pushed-group.store';
 import { decodePushedGroup } from '../pushing/pushed-group-codec';
@@ -38,8 +38,8 @@ export async function openSharedState(
     return { clock, pushedGroups, ruleSeries: null, close: async () => {} };
   }
   // Imported only if needed: loading the packages for Redis takes a tenth of the thread's start.
-  const { RedisConnection } = await import('@tocsin/state/redis/redis-connection.client');
-  const { RedisClock } = await import('@tocsin/state/redis/redis-clock.client');
+  const { RedisConnection } = await import('@tocsin/state/redis/redis-connection');
+  const { RedisClock } = await import('@tocsin/state/redis/redis-clock');
   const { url, prefix, credentials } = redis;
   const tls = loadRedisCertificates(redis.tls);
   const connection = new RedisConnection({ url, prefix, tls, credentials, log });

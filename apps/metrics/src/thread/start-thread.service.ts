@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { sumBy } from '@tocsin/common/collections';
-import { readHeapLimitBytes } from '@tocsin/common/lifecycle/heap.client';
+import { readHeapLimitBytes } from '@tocsin/common/lifecycle/heap';
 import type { Log } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { descending } from '@tocsin/common/order';
 import { type Clock, machineClock } from '@tocsin/common/time/clock';
-import type { CallMain } from '@tocsin/common/worker/channel.client';
+import type { CallMain } from '@tocsin/common/worker/channel';
 import type { ApiRequest, ApiResponse } from '@tocsin/http/server/api-handler';
 import { DEFAULT_PROMETHEUS_CONFIG, type PrometheusConfig } from '@tocsin/prometheus-config/prometheus-config';
 import { type LoadedConfig, readPrometheusConfig } from '@tocsin/prometheus-config/prometheus-config.loader';
@@ -15,8 +15,8 @@ import type { RuleResult, RuleSample } from '@tocsin/promql-engine/metrics-store
 import { RemoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
 import { MetricMetadata } from '@tocsin/series-store/metric-metadata';
 import { openSeriesStore, type SeriesStore } from '@tocsin/series-store/series.store';
-import { makeDirectory } from '@tocsin/state/disk/directory-lock.client';
-import { DiskStore } from '@tocsin/state/disk/disk-store.client';
+import { makeDirectory } from '@tocsin/state/disk/directory-lock';
+import { DiskStore } from '@tocsin/state/disk/disk-store';
 import { ForwardingService, LOG_POSITION } from '../forwarding/forwarding.service';
 import { MetadataForwardingService } from '../forwarding/metadata-forwarding.service';
 import { DeduplicatingMetadataSink } from '../ingesting/deduplicating-metadata-sink';

@@ -1,15 +1,15 @@
 import { type INestApplication, Injectable } from '@nestjs/common';
 import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Log } from '@tocsin/common/log/log';
-import { HttpServer } from '@tocsin/http/server/http-server.handler';
+import { HttpServer } from '@tocsin/http/server/http-server';
 import { localUrl } from '@tocsin/http/server/listen-address';
-import { ServerUrls } from '../dispatch/network/server-urls';
-import { StateReadiness } from './storage-modes/state-readiness.service';
-import { AccessRulesService } from './web/access-rules.service';
-import { API_BASE } from './web/api-base';
-import { OpenPorts } from './web/open-ports.client';
-import { RequestMonitoringService } from './web/request-monitoring.service';
-import { WebOptions } from './web/web-options';
+import { ServerUrls } from '../addresses/server-urls';
+import { StateReadiness } from '../cluster/state-readiness.service';
+import { AccessRulesService } from '../web/server/access-rules.service';
+import { API_BASE } from '../web/server/api-base';
+import { OpenPorts } from '../web/server/open-ports.client';
+import { RequestMonitoringService } from '../web/server/request-monitoring.service';
+import { WebOptions } from '../web/server/web-options';
 
 /** Runs the HTTP server, with the rules that apply to all routes. */
 @Injectable()

@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import { ConfigSyncService } from '../config/reload/config-sync.service';
-import { LinkKeyService } from '../on-call/links/link-key.store';
-import { StateConnection } from '../storage/cluster/state-connection';
-import { ImportAlertmanagerService } from './import/import-alertmanager.service';
+import { LinkKeyService } from '../on-call/actions/link-key.store';
+import { StateConnection } from '../storage/connection/state-connection';
+import { ImportAlertmanagerService } from '../admin/import/import-alertmanager.service';
 
 /** Loads what a notifier needs besides its stores: imported data, the key for links, and the configurations in use. */
 @Injectable()

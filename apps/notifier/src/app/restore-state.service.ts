@@ -3,10 +3,10 @@ import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { EarlyFlushesService } from '../dispatch/flush/early-flushes.service';
 import { GroupTimersService } from '../dispatch/group-timers.service';
 import { DowntimeRecoveryService } from '../storage/alerts/downtime-recovery.service';
-import { ImportHoldService } from './import/import-hold.service';
+import { ImportHoldService } from '../admin/import/import-hold.service';
 import { LoadStateService } from './load-state.service';
 import { StartAnnouncementService } from './start-announcement.service';
-import { StateReadiness } from './storage-modes/state-readiness.service';
+import { StateReadiness } from '../cluster/state-readiness.service';
 
 /**
  * Does everything that must happen before the notifier serves `/api/v2` and flushes groups.

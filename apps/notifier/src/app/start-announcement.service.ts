@@ -4,11 +4,11 @@ import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Clock } from '@tocsin/common/time/clock';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { Platform } from '@tocsin/state/instance/platform';
-import { StateConnection } from '../storage/cluster/state-connection';
+import { StateConnection } from '../storage/connection/state-connection';
 import { Timeline } from '../storage/timeline/timeline-event';
 import { InstanceDetailsService } from './instance-details.service';
 import { StateSummaryService } from './state-summary.service';
-import { OpenPorts } from './web/open-ports.client';
+import { OpenPorts } from '../web/server/open-ports.client';
 
 /**
  * Tells the timeline, the log, and the other notifiers that this notifier has started. Tells the timeline when it

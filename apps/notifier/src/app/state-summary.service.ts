@@ -3,7 +3,7 @@ import { LifecycleService } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { ActiveConfig } from '../config/active-config';
-import { StatePorts } from './storage-modes/state-ports';
+import { StatePorts } from '../cluster/ports/state-ports';
 
 /** Logs how much state a start has restored, and how long that took. */
 @Injectable()

@@ -5,7 +5,7 @@ import { buildIntegration, IntegrationRegistry, loadEngines } from '../receivers
 import { importSender } from '../receivers/integration-kinds';
 import { toSectionKey } from '../receivers/receiver.schema';
 import type { OutgoingContext } from '../receivers/sending/sender';
-import { type Integration, integrationKey } from '../storage/notifications/integration';
+import { type Integration, integrationKey } from '../receivers/integration';
 import type { NotifierConfig } from './notifier-config';
 
 /** The error code for an integration that can't be built, for example because a certificate file is missing. */

@@ -2,7 +2,7 @@ import { machineClock } from '@tocsin/common/time/clock';
 import { runToCompletion } from '@tocsin/common/time/slices';
 import { describe, expect, it } from 'vitest';
 import type { IntegrationRegistry } from '../receivers/configured.integration';
-import { DEFAULT_LIMITS } from '../storage/notifications/delivery';
+import { DEFAULT_LIMITS } from '../receivers/delivery';
 import { buildIntegrations } from './build-integrations.service';
 import { checkConfig } from './check-config';
 import { compileConfig } from './compile-config';

@@ -2,7 +2,7 @@ import { countIf } from '@tocsin/common/collections';
 import { decodeDocument } from '@tocsin/config/decode';
 import type { YamlDocument } from '@tocsin/config/yaml-document';
 import { type Contact, onCallFile } from '../on-call/people.schema';
-import { integrationKey } from '../storage/notifications/integration';
+import { integrationKey } from '../receivers/integration';
 import type { LintFinding } from './notifier-config';
 import type { ConfigFile } from './notifier-config.schema';
 

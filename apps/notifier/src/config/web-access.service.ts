@@ -2,8 +2,8 @@ import { Injectable } from '@nestjs/common';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { AccessFile } from '@tocsin/http/server/access/access-file.loader';
-import { openWebAccessControl, WebAccessControl } from '@tocsin/http/server/web-access-control.handler';
-import { AddressOptions } from '../dispatch/network/address-options';
+import { openWebAccessControl, WebAccessControl } from '@tocsin/http/server/web-access-control';
+import { AddressOptions } from '../addresses/address-options';
 
 /** The flags that restrict who can access the notifier. */
 export abstract class AccessOptions {

@@ -1,6 +1,6 @@
 import { isResolved } from '@tocsin/labels/alert';
 import { type AlertView, getAlerts, type StoredAlert } from '../storage/alerts/alert-store';
-import type { Suppression } from '../storage/notifications/suppression';
+import type { Suppression } from '../suppression/suppression';
 import type { GroupIndex } from './groups';
 
 /** Numbers of firing alerts, for metrics. */

@@ -47,7 +47,7 @@ describe('NotifierMetrics', () => {
       'dispatch-runners.service.ts',
       '../ingest/alert-limit.service.ts',
       '../ingest/memory.metrics.ts',
-      '../app/storage-modes/redis-stores.module.ts',
+      '../cluster/redis-stores.module.ts',
     ];
     const source = files.map((file) => readFileSync(new URL(file, import.meta.url), 'utf8')).join('');
     const isSet = (name: string): boolean => new RegExp(`\\b(metrics|all)\\.${name}\\b`).test(source);

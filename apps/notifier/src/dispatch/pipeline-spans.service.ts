@@ -1,13 +1,13 @@
 import { Injectable } from '@nestjs/common';
 import { Clock } from '@tocsin/common/time/clock';
-import type { DeliveryOutcome } from '../storage/notifications/delivery';
-import type { Notification } from '../storage/notifications/integration';
-import type { SuppressedBy } from '../storage/notifications/suppression';
+import type { DeliveryOutcome } from '../receivers/delivery';
+import type { Notification } from '../receivers/integration';
+import type { SuppressedBy } from '../suppression/suppression';
 import { ActiveDispatch } from './active-dispatch';
 import type { Delivery } from './delivery/delivery-report.service';
 import { type FlushReports, FlushReportService, type GroupFlush } from './flush/flush-report.service';
-import { TraceCauses } from './opentelemetry/trace-causes';
-import { type SpanAttributes, Tracing } from './opentelemetry/tracer';
+import { TraceCauses } from '../tracing/trace-causes';
+import { type SpanAttributes, Tracing } from '../tracing/tracer';
 
 /** Reports flushes and creates a span for each, with its decisions and links to the requests that caused it. */
 @Injectable()

@@ -3,12 +3,12 @@ import type { Alert } from '@tocsin/labels/alert';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { anIntegration } from '../app/testing/a-config';
 import { type AlertIntake, TracedIntake } from '../ingest/ingest-spans.service';
-import type { DeliveryOutcome } from '../storage/notifications/delivery';
-import type { Notification } from '../storage/notifications/integration';
+import type { DeliveryOutcome } from '../receivers/delivery';
+import type { Notification } from '../receivers/integration';
 import type { Delivery } from './delivery/delivery-report.service';
 import type { GroupFlush } from './flush/flush-report.service';
-import { aRef, FakeTracer } from './opentelemetry/testing/fake-tracer';
-import { TraceCauses } from './opentelemetry/trace-causes';
+import { aRef, FakeTracer } from '../tracing/testing/fake-tracer';
+import { TraceCauses } from '../tracing/trace-causes';
 import { AttemptSpans, TracedFlushReports } from './pipeline-spans.service';
 
 const integration = anIntegration();

@@ -1,5 +1,5 @@
 import { type DynamicModule, Module } from '@nestjs/common';
-import { RedisBackend } from '@tocsin/state/instance/backend.client';
+import { RedisBackend } from '@tocsin/state/instance/backend';
 import { getConsumerImports } from '@tocsin/state/queue/bullmq-consumer';
 import { AlertsQueueProcessor } from './alerts-queue.processor';
 import { IngestModule } from './ingest.module';

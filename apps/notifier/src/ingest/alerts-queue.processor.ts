@@ -1,7 +1,7 @@
 import { BullRegistrar, Processor } from '@nestjs/bullmq';
 import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Log } from '@tocsin/common/log/log';
-import { RedisBackend } from '@tocsin/state/instance/backend.client';
+import { RedisBackend } from '@tocsin/state/instance/backend';
 import { type AlertsMessage, alertsQueue } from '@tocsin/state/queue/alerts.queue';
 import { BullmqConsumer, getWorkerOptions } from '@tocsin/state/queue/bullmq-consumer';
 import { EvaluatorAlertsService } from './evaluator-alerts.service';

@@ -12,7 +12,7 @@ import { Platform } from '@tocsin/state/instance/platform';
 import { AlertStore } from '../storage/alerts/alert-store';
 import { RESOLVED_KEPT_MS, ForgetAlertsService } from '../storage/alerts/forget-alerts.service';
 import { describeFlood, describeShortage, type Flood } from '../storage/alerts/memory-budget';
-import { StateConnection } from '../storage/cluster/state-connection';
+import { StateConnection } from '../storage/connection/state-connection';
 import { sanitizeText } from '../storage/timeline/rejection';
 import { AlertIntake } from './ingest-spans.service';
 import { createOwnAlert } from './own-alert';

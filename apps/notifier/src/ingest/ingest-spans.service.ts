@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import type { Alert } from '@tocsin/labels/alert';
-import { Tracing } from '../dispatch/opentelemetry/tracer';
+import { Tracing } from '../tracing/tracer';
 import { EndedOnArrivalService } from './ended-on-arrival.service';
 import { IngestAlertsService, type PlanWrites } from './ingest-alerts.service';
 

@@ -7,8 +7,8 @@ import { ActiveDispatch } from '../dispatch/active-dispatch';
 import { AlertStore } from '../storage/alerts/alert-store';
 import { DowntimeRecoveryService } from '../storage/alerts/downtime-recovery.service';
 import { getBudgetBytes, MemoryOptions } from '../storage/alerts/memory-budget';
-import { StateConnection } from '../storage/cluster/state-connection';
-import { StateUnavailableError } from '../storage/cluster/state.errors';
+import { StateConnection } from '../storage/connection/state-connection';
+import { StateUnavailableError } from '../storage/connection/state.errors';
 import { type Arrival, KeptAlerts, type KeptBatch } from './kept-alerts';
 import { type BudgetRejection, MemoryBudgetService } from './memory-budget.service';
 

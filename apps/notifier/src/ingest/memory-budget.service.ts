@@ -12,7 +12,7 @@ import {
   getOutageBudgetBytes,
   MemoryOptions,
 } from '../storage/alerts/memory-budget';
-import { StateConnection } from '../storage/cluster/state-connection';
+import { StateConnection } from '../storage/connection/state-connection';
 import { admitAlerts, type Overflow, releaseMemory } from './admission';
 import { FloodsService, MAX_NAMED_FLOODS, shortenFlood } from './floods.service';
 import type { PlanWrites } from './ingest-alerts.service';

@@ -4,10 +4,10 @@ import { Platform } from '@tocsin/state/instance/platform';
 import { createRedisText } from '@tocsin/state/values/stored-text.store';
 import { sharedTable } from '../storage/shared-rows/shared-table.provider';
 import { ACKNOWLEDGEMENTS, AcknowledgementStore } from './acknowledgements/acknowledgement';
-import { LinkKeyService, LinkKeyStore, openDiskLinkKey } from './links/link-key.store';
-import { LINKED_ALERTS, LinkedAlertsStore } from './links/linked-alerts';
-import { LinkedAlertsService } from './links/linked-alerts.service';
-import { REPLACED_LINK_KEY, ReplacedLinkKeyStore } from './links/replaced-link-key';
+import { LinkKeyService, LinkKeyStore, openDiskLinkKey } from './actions/link-key.store';
+import { LINKED_ALERTS, LinkedAlertsStore } from './actions/linked-alerts';
+import { LinkedAlertsService } from './actions/linked-alerts.service';
+import { REPLACED_LINK_KEY, ReplacedLinkKeyStore } from './actions/replaced-link-key';
 
 /**
  * Provides the stored state that the on-call features share: the acknowledgements, the key that signs links in

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Notification } from '../storage/notifications/integration';
-import { aNotification, aNotifiedAlert } from '../storage/notifications/integration.contract';
+import type { Notification } from './integration';
+import { aNotification, aNotifiedAlert } from './integration.contract';
 import { buildNtfyMessage } from './integrations/ntfy/ntfy.integration';
 import { buildOpsgenieRequests } from './integrations/opsgenie/opsgenie.integration';
 import { eventsV1, eventsV2, eventV1, eventV2 } from './integrations/pagerduty/pagerduty.integration';

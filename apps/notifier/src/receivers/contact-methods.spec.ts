@@ -1,7 +1,7 @@
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { describe, expect, it } from 'vitest';
-import type { Integration } from '../storage/notifications/integration';
-import { aNotification } from '../storage/notifications/integration.contract';
+import type { Integration } from './integration';
+import { aNotification } from './integration.contract';
 import { send as sendToPushover } from './integrations/pushover/pushover.integration';
 import { builtIntegration, builtWithSender } from './testing/built-integration';
 

@@ -2,8 +2,8 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import type { PeerHandler } from '@tocsin/http/testing/http-peer';
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { describe, expect, it } from 'vitest';
-import type { Notification } from '../storage/notifications/integration';
-import { aNotification, aNotifiedAlert, httpIntegrationContract } from '../storage/notifications/integration.contract';
+import type { Notification } from './integration';
+import { aNotification, aNotifiedAlert, httpIntegrationContract } from './integration.contract';
 import { getBuiltInTemplates } from './templates/go-templates';
 import { builtIntegration, configOf } from './testing/built-integration';
 

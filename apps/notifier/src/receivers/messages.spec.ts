@@ -1,7 +1,7 @@
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import type { Labels } from '@tocsin/labels/label-set';
 import { describe, expect, it } from 'vitest';
-import type { Notification } from '../storage/notifications/integration';
+import type { Notification } from './integration';
 import type { NotifiedAlert } from '../storage/notifications/notification-record';
 import { buildEmail } from './integrations/email/email-message';
 import { send as sendToPushover } from './integrations/pushover/pushover.integration';

@@ -1,7 +1,7 @@
 import { type PeerHandler, HttpPeer } from '@tocsin/http/testing/http-peer';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { Integration, Notification } from '../storage/notifications/integration';
-import { aNotification, aNotifiedAlert } from '../storage/notifications/integration.contract';
+import type { Integration, Notification } from './integration';
+import { aNotification, aNotifiedAlert } from './integration.contract';
 import type { NotifiedAlert } from '../storage/notifications/notification-record';
 import { integrationKinds, type Kind } from './integration-kinds';
 import { emailTest } from './integrations/email/testing/email-test';

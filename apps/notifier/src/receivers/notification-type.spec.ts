@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Notification } from '../storage/notifications/integration';
-import { aNotification, aNotifiedAlert } from '../storage/notifications/integration.contract';
+import type { Notification } from './integration';
+import { aNotification, aNotifiedAlert } from './integration.contract';
 import { buildPushoverParameters } from './integrations/pushover/pushover.integration';
 import { buildSnsMessage } from './integrations/sns/sns-message';
 import { buildTelegramMessage } from './integrations/telegram/telegram.integration';

@@ -4,7 +4,7 @@ import type { ValueMap } from '@tocsin/go/maps';
 import { quote } from '@tocsin/go/text/quote';
 import type { ConfigView } from '@tocsin/http/client/http-config-view';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
-import { integrationKey } from '../storage/notifications/integration';
+import { integrationKey } from './integration';
 import { type IntegrationConfig, integrationKinds, type Kind, settings, type Written } from './integration-kinds';
 import { type GlobalConfig, templateLanguage } from './settings/global.schema';
 import type { TemplateLanguage } from './templates/templates';

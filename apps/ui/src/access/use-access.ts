@@ -3,9 +3,9 @@ import type { Labels } from '@tocsin/api/labels';
 import type { Silence } from '@tocsin/api/silences';
 import { matcherFromApi } from '@tocsin/labels/matchers/api-matcher';
 import { useSharedValue } from '../browser/shared-value';
-import { IS_SHADOW } from '../shadow/shadow.client';
+import { IS_SHADOW } from '../features/shadow/shadow';
 import { coversAlert, coversSilence } from './only';
-import { type Session, session } from './session.client';
+import { type Session, session } from './session';
 
 /** What the user may do. The notifier enforces it; the web UI only leaves out what would be rejected. */
 export interface Access {

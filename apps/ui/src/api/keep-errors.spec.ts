@@ -1,6 +1,6 @@
 import { notifyManager, QueryClient, QueryObserver } from '@tanstack/react-query';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { keepErrors } from './request.client';
+import { keepErrors } from './request';
 
 beforeEach(() => void vi.useFakeTimers({ now: 1_000 }));
 afterEach(() => vi.useRealTimers());

@@ -5,7 +5,7 @@ import { Loading } from '../components/states';
 import { Toasts } from '../components/toast';
 import { useLive } from '../live/use-live';
 import { LoginScreen, NoRoleScreen } from './login-screen';
-import { refreshSession, session } from '../access/session.client';
+import { refreshSession, session } from '../access/session';
 
 /** Roles change only with a reload of the access file. */
 const REFRESH_MS = 60_000;

@@ -4,8 +4,8 @@ import { type ReactNode, useEffect } from 'react';
 import { LoginDetails } from './login-details';
 import logo from './logo.svg';
 import classes from './login-screen.module.css';
-import { signIn } from '../access/session.client';
-import { signOut } from './sign-out.client';
+import { signIn } from '../access/session';
+import { signOut } from './sign-out';
 
 /** Renders the screen for someone who has signed out, or whose login didn't work. */
 export function LoginScreen({ provider }: { provider: string | null }) {

@@ -1,13 +1,13 @@
 import { countIf } from '@tocsin/common/collections';
 import { type ReactNode, useMemo } from 'react';
-import { MODE } from '../browser/mode.client';
+import { MODE } from '../browser/mode';
 import { DotsIcon } from '../components/icons';
 import { plural } from '../components/texts';
 import { isUrgent, listActiveAlerts } from '../live/alert-properties';
 import { useLive } from '../live/use-live';
 import { type PageEntry, pages } from '../pages/pages';
 import { countFailingRules } from '../pages/rules/rules';
-import { countDifferences, useShadowReport } from '../shadow/shadow.client';
+import { countDifferences, useShadowReport } from '../features/shadow/shadow';
 import classes from './shell.module.css';
 import { MenuSheet } from './user-menu';
 

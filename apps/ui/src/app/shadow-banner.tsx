@@ -1,7 +1,7 @@
 import { EyeIcon } from '../components/icons';
 import { formatLargeCount } from '../components/texts';
 import classes from './shadow-banner.module.css';
-import { countDifferences, useShadowReport } from '../shadow/shadow.client';
+import { countDifferences, useShadowReport } from '../features/shadow/shadow';
 
 /** Says on every screen of a shadow that nothing is sent, and links to the report. */
 export function ShadowBanner() {

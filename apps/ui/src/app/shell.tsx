@@ -1,6 +1,6 @@
 import { type ComponentType, lazy, type MouseEvent, type ReactNode, Suspense, useEffect, useState } from 'react';
-import { AcknowledgeDialogHost } from '../acknowledging/acknowledging';
-import { useSettings } from '../browser/local-storage.client';
+import { AcknowledgeDialogHost } from '../features/acknowledgements/acknowledging';
+import { useSettings } from '../browser/local-storage';
 import { navigate, useAddress } from '../browser/use-address';
 import { useKeys } from '../browser/use-keys';
 import { ErrorBoundary } from '../components/error-boundary';
@@ -12,7 +12,7 @@ import { useLive } from '../live/use-live';
 import AlertsPage from '../pages/alerts/alerts-page';
 import { type PageEntry, pages } from '../pages/pages';
 import { ShadowBanner } from './shadow-banner';
-import { IS_SHADOW } from '../shadow/shadow.client';
+import { IS_SHADOW } from '../features/shadow/shadow';
 import { Banners, ConnectionBanner, UndeliveredBanner } from './banners';
 import logo from './logo.svg';
 import { KeyboardHelp, LiveButton } from './menus';

@@ -2,11 +2,11 @@ import { Popover, SegmentedControl, TextInput, useMantineColorScheme } from '@ma
 import type { Me } from '@tocsin/api/access';
 import { formatMatchers } from '@tocsin/labels/matchers/matcher';
 import { cloneElement, type ReactElement, type ReactNode, useState } from 'react';
-import { signIn } from '../access/session.client';
+import { signIn } from '../access/session';
 import { toOptions } from '../components/texts';
-import { signOut } from './sign-out.client';
+import { signOut } from './sign-out';
 import { useAccess } from '../access/use-access';
-import { changeSettings, rememberUserName, useSettings, useUserName } from '../browser/local-storage.client';
+import { changeSettings, rememberUserName, useSettings, useUserName } from '../browser/local-storage';
 import {
   ChevronIcon,
   ClockIcon,

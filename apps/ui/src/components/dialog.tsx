@@ -2,7 +2,7 @@ import { Modal, TextInput } from '@mantine/core';
 import { useMutation } from '@tanstack/react-query';
 import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { useAccess } from '../access/use-access';
-import { getErrorMessage } from '../api/request.client';
+import { getErrorMessage } from '../api/request';
 import { showFailure } from './toast';
 
 interface DialogProps {

@@ -1,6 +1,6 @@
 import type { People } from '@tocsin/api/receivers';
-import { useApi } from '../api/request.client';
-import { useUserName } from '../browser/local-storage.client';
+import { useApi } from '../api/request';
+import { useUserName } from '../browser/local-storage';
 import classes from './person.module.css';
 import { Mark } from './tones';
 

@@ -2,7 +2,7 @@ import { Button, Loader } from '@mantine/core';
 import { useTimeout } from '@mantine/hooks';
 import type { UseQueryResult } from '@tanstack/react-query';
 import { type ReactNode, useState } from 'react';
-import { RequestError } from '../api/request.client';
+import { RequestError } from '../api/request';
 import { live } from '../live/use-live';
 import { ClockTime, TimeFromNow, useNow } from '../time/times';
 import classes from './states.module.css';

@@ -1,6 +1,6 @@
 import { TextInput, type TextInputProps } from '@mantine/core';
 import { useState } from 'react';
-import { useSettings } from '../browser/local-storage.client';
+import { useSettings } from '../browser/local-storage';
 import { formatDateTimeInput, parseDateTimeInput } from '../time/format-time';
 import { CalendarIcon, ClockIcon } from './icons';
 import classes from './time-field.module.css';

@@ -3,7 +3,7 @@ import { Fragment, type ReactNode, useEffect, useEffectEvent, useState } from 'r
 import { SharedValue, useSharedValue } from '../browser/shared-value';
 import { useAddress } from '../browser/use-address';
 import classes from './toast.module.css';
-import { getErrorMessage } from '../api/request.client';
+import { getErrorMessage } from '../api/request';
 
 const SHOWN_MS = 30_000;
 

@@ -1,6 +1,6 @@
 import { notifyManager, useQueryClient } from '@tanstack/react-query';
 import { useCallback, useLayoutEffect, useSyncExternalStore } from 'react';
-import { LostRequests } from '../api/lost-requests.client';
+import { LostRequests } from '../api/lost-requests';
 import { SharedValue, useSharedValue } from '../browser/shared-value';
 import { live } from '../live/use-live';
 

@@ -1,5 +1,5 @@
 import { useSyncExternalStore } from 'react';
-import { apiUrl, setTimeoutListener } from '../api/request.client';
+import { apiUrl, setTimeoutListener } from '../api/request';
 import { SharedValue, useSharedValue } from '../browser/shared-value';
 import { type LiveState, LiveStore, OpenWindows } from './live.store';
 

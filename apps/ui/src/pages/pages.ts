@@ -13,7 +13,7 @@ import {
   SwapIcon,
   TargetIcon,
 } from '../components/icons';
-import { IS_SHADOW } from '../shadow/shadow.client';
+import { IS_SHADOW } from '../features/shadow/shadow';
 import * as alertsPage from './alerts/alerts-page';
 
 /** A screen of the web UI. To add one, create a directory beside this file and add an entry below. */

@@ -1,5 +1,5 @@
 import type { CSSProperties, ReactNode } from 'react';
-import { useSettings } from '../browser/local-storage.client';
+import { useSettings } from '../browser/local-storage';
 import classes from './calendar.module.css';
 import { formatDay, formatDayAndTime, getDayOfMonth, getDayPosition, getWeekday, midnights } from './days';
 import { useNow } from './times';

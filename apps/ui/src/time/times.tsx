@@ -1,5 +1,5 @@
 import { useSyncExternalStore } from 'react';
-import { useSettings } from '../browser/local-storage.client';
+import { useSettings } from '../browser/local-storage';
 import { SharedValue } from '../browser/shared-value';
 import { live } from '../live/use-live';
 import { formatClockTime, formatShortDuration, formatUtcTime, toIsoTime } from './format-time';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { FakeClock } from '../testing/fake-clock';
-import { ConfigReloader } from './config-reloader.task';
+import { ConfigReloader } from './config-reloader';
 
 /** Each reload returns its number once `finish` is called. */
 function someReloads() {

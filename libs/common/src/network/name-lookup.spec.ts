@@ -1,7 +1,7 @@
 import { type AddressInfo, connect, createServer, type LookupFunction } from 'node:net';
 import { once } from 'node:events';
 import { describe, expect, it } from 'vitest';
-import { limitLookups } from './name-lookup.client';
+import { limitLookups } from './name-lookup';
 
 /** Lookups that the test answers. */
 class FakeDns {

@@ -7,7 +7,7 @@ const start = useProgram(`
   import { pbkdf2Sync } from 'node:crypto';
   import { Worker } from 'node:worker_threads';
   import { nullLog } from '@tocsin/common/log/log';
-  import { startWatchdog } from '@tocsin/common/watchdog/watchdog.client';
+  import { startWatchdog } from '@tocsin/common/watchdog/watchdog';
 
   const [scenario, logFormat] = process.argv.slice(2);
   const startThread = () => new Worker(new URL(${JSON.stringify(getWorkerUrl('disk-writer'))}));

@@ -5,7 +5,7 @@ import type { Session } from 'node:inspector/promises';
 import { toLogfmtLine } from '../log/logfmt';
 import type { LoggerOptions } from '../log/logger';
 import { machineClock, resultWithin, sleep } from '../time/clock';
-import { readCpuMs } from './cpu-time.client';
+import { readCpuMs } from './cpu-time';
 
 /** The message that tells a thread to call `watchMainThread`. */
 export interface WatchdogMessage {

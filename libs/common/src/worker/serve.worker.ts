@@ -1,7 +1,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { type Log, type LogFields, createLog, stringifyErrors } from '../log/log';
 import { mapValues } from '../records';
-import { type CallMain, Channel, type Methods, type Tasks } from './channel.client';
+import { type CallMain, Channel, type Methods, type Tasks } from './channel';
 
 /**
  * Serves concurrent calls from a `ServiceThread` in the main thread. `start` receives the worker's data and returns the

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type Log, nullLog } from '../log/log';
 import { FakeClock } from '../testing/fake-clock';
 import type { SampleMethods } from './testing/sample-service.worker';
-import { ServiceThread } from './service-thread.client';
+import { ServiceThread } from './service-thread';
 
 let thread: ServiceThread<SampleMethods>;
 let clock: FakeClock;

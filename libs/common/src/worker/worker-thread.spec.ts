@@ -1,7 +1,7 @@
 import { threadId } from 'node:worker_threads';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { SampleTasks } from './testing/sample.worker';
-import { type WorkerLimits, WorkerThread } from './worker-thread.client';
+import { type WorkerLimits, WorkerThread } from './worker-thread';
 
 let thread: WorkerThread<SampleTasks>;
 const open = (limits: Partial<WorkerLimits> = {}) =>

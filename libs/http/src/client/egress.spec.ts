@@ -1,7 +1,7 @@
 import type { LookupFunction } from 'node:net';
 import { Secret } from '@tocsin/config/secret';
 import { describe, expect, it } from 'vitest';
-import { egressPolicy, type EgressRules, getEmbeddedIpv4, restrictLookup, selectProxy } from './egress.client';
+import { egressPolicy, type EgressRules, getEmbeddedIpv4, restrictLookup, selectProxy } from './egress';
 import { NO_PROXY_CONFIG } from './http-config';
 
 const policyOf = (rules: Partial<EgressRules>) => {

@@ -2,8 +2,8 @@ import { machineClock } from '@tocsin/common/time/clock';
 import { Secret } from '@tocsin/config/secret';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { HttpPeer } from '../testing/http-peer';
-import { egressPolicy } from './egress.client';
-import { HttpClient } from './http-client.client';
+import { egressPolicy } from './egress';
+import { HttpClient } from './http-client';
 import { DEFAULT_HTTP_CONFIG, type HttpConfig, type OAuth2 } from './http-config';
 
 /** Uses `localhost`, which needs no DNS server. */

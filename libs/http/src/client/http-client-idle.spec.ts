@@ -2,8 +2,8 @@ import type { Socket } from 'node:net';
 import { machineClock } from '@tocsin/common/time/clock';
 import { afterEach, describe, expect, it } from 'vitest';
 import { type PeerHandler, HttpPeer } from '../testing/http-peer';
-import type { HttpRequest } from './exchange.client';
-import { HttpClient } from './http-client.client';
+import type { HttpRequest } from './exchange';
+import { HttpClient } from './http-client';
 import { DEFAULT_HTTP_CONFIG } from './http-config';
 import type { HttpResult } from './http-result';
 

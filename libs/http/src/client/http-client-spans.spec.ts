@@ -1,7 +1,7 @@
 import { machineClock } from '@tocsin/common/time/clock';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { HttpPeer } from '../testing/http-peer';
-import { type ClientSpans, HttpClient } from './http-client.client';
+import { type ClientSpans, HttpClient } from './http-client';
 import { DEFAULT_HTTP_CONFIG } from './http-config';
 import type { HttpResult, HttpStream } from './http-result';
 

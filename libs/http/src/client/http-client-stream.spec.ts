@@ -2,7 +2,7 @@ import { text } from 'node:stream/consumers';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type PeerHandler, HttpPeer } from '../testing/http-peer';
-import { HttpClient } from './http-client.client';
+import { HttpClient } from './http-client';
 import { DEFAULT_HTTP_CONFIG } from './http-config';
 import type { HttpStream } from './http-result';
 

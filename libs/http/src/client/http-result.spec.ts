@@ -3,7 +3,7 @@ import { machineClock } from '@tocsin/common/time/clock';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { TestAuthority } from '../testing/certificates';
 import { HttpPeer } from '../testing/http-peer';
-import { HttpClient } from './http-client.client';
+import { HttpClient } from './http-client';
 import { DEFAULT_HTTP_CONFIG, NO_TLS_CONFIG } from './http-config';
 import { type HttpResponse, describeNetworkError, retryAfter } from './http-result';
 

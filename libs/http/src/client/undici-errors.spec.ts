@@ -1,6 +1,6 @@
 import errors from 'undici/lib/core/errors.js';
 import { describe, expect, it } from 'vitest';
-import './undici.client';
+import './undici';
 
 describe('HeadersOverflowError of undici', () => {
   it('has no stack trace', () => {

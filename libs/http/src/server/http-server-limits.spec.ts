@@ -6,10 +6,10 @@ import type { FastifyReply } from 'fastify';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Open } from './access/access.decorator';
 import { sendText } from './error.filter';
-import { HttpListeners } from './http-listeners.client';
+import { HttpListeners } from './http-listeners';
 import type { HttpServerOptions } from './http-server-options';
-import { HttpServer } from './http-server.handler';
-import { Listener } from './listener.client';
+import { HttpServer } from './http-server';
+import { Listener } from './listener';
 import { RouteFlags } from './route-flags.controller';
 
 /** Requests to `/slow` that have not received a response yet. */

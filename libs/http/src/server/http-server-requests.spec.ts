@@ -4,7 +4,7 @@ import type { FastifyReply } from 'fastify';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Open } from './access/access.decorator';
 import { cleanPath, sendJson } from './error.filter';
-import { HttpServer } from './http-server.handler';
+import { HttpServer } from './http-server';
 
 /** Tests of media types, queries and paths. */
 

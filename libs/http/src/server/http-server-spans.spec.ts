@@ -4,8 +4,8 @@ import { nullLog } from '@tocsin/common/log/log';
 import type { FastifyReply } from 'fastify';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Open } from './access/access.decorator';
-import { HttpServer } from './http-server.handler';
-import type { TracedRequest } from './request-spans.handler';
+import { HttpServer } from './http-server';
+import type { TracedRequest } from './request-spans';
 import { RouteFlags } from './route-flags.controller';
 import { createBaseModule } from './testing/base-module';
 

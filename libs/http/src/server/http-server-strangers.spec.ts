@@ -14,9 +14,9 @@ import { Open, OpenWithoutPassword } from './access/access.decorator';
 import { TestAuthority } from '../testing/certificates';
 import { ANONYMOUS_LIMITS } from './anonymous-connections';
 import type { HttpServerOptions } from './http-server-options';
-import { HttpServer } from './http-server.handler';
+import { HttpServer } from './http-server';
 import { MIB, RouteFlags } from './route-flags.controller';
-import { openWebAccessControl } from './web-access-control.handler';
+import { openWebAccessControl } from './web-access-control';
 
 let runningHandlers = 0;
 

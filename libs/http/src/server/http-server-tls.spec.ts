@@ -13,9 +13,9 @@ import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import { Open, OpenWithoutPassword } from './access/access.decorator';
 import { TestAuthority } from '../testing/certificates';
 import { sendJson, sendText } from './error.filter';
-import { HttpServer } from './http-server.handler';
+import { HttpServer } from './http-server';
 import { WebConfigFile } from './web-config.loader';
-import { WebAccessControl } from './web-access-control.handler';
+import { WebAccessControl } from './web-access-control';
 
 @Controller()
 class ThingsController {

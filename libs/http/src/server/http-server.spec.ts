@@ -25,11 +25,11 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { Open } from './access/access.decorator';
 import { sendJson } from './error.filter';
 import type { HttpServerOptions } from './http-server-options';
-import { HttpServer } from './http-server.handler';
+import { HttpServer } from './http-server';
 import { type Problem, ProblemError } from './http.errors';
 import { RouteFlags } from './route-flags.controller';
 import { createBaseModule } from './testing/base-module';
-import { openWebAccessControl } from './web-access-control.handler';
+import { openWebAccessControl } from './web-access-control';
 
 const seen: { problem: Problem | Error; body?: unknown; release?: () => void } = { problem: new Error() };
 

@@ -2,7 +2,7 @@ import { Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import type { FastifyReply } from 'fastify';
 import { describe, expect, it } from 'vitest';
-import { sendJsonPieces } from './json-slices.sender';
+import { sendJsonPieces } from './json-slices';
 
 async function sent(pieces: Iterable<string>): Promise<unknown> {
   let payload: unknown;

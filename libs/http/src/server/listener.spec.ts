@@ -3,8 +3,8 @@ import { Controller, Get, Module } from '@nestjs/common';
 import { nullLog } from '@tocsin/common/log/log';
 import { describe, expect, it } from 'vitest';
 import { Open } from './access/access.decorator';
-import { HttpServer } from './http-server.handler';
-import { Listener } from './listener.client';
+import { HttpServer } from './http-server';
+import { Listener } from './listener';
 
 @Controller()
 class HelloController {

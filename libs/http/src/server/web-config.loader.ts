@@ -10,7 +10,7 @@ import { parseYaml } from '@tocsin/config/parse-yaml';
 import { readTextFileSync } from '@tocsin/config/text-file.loader';
 import { formatFindings, type YamlFinding } from '@tocsin/config/yaml-document';
 import { type Failure, toFailure } from '@tocsin/go/failure';
-import { secureVersions, readFilesSignature, toCipherList } from '../client/tls-options.client';
+import { secureVersions, readFilesSignature, toCipherList } from '../client/tls-options';
 import { WEB_CONFIG_INVALID } from './http.errors';
 import type { ClientAuth, PemSource, ServerTlsConfig, WebConfig } from './web-config';
 import { webConfig } from './web-config.schema';

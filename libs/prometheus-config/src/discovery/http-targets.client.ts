@@ -1,7 +1,7 @@
 import { type Log, createFailureLog, type FailureLog } from '@tocsin/common/log/log';
 import { hideUrlSecrets } from '@tocsin/config/secret';
 import { quote } from '@tocsin/go/text/quote';
-import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client';
 import { getHeader, statusText } from '@tocsin/http/client/http-result';
 import type { HttpDiscovery, TargetGroup, TargetSource } from './target-group';
 import { parseTargetGroups } from './target-list.schema';

@@ -2,7 +2,7 @@ import { appendTo } from '@tocsin/common/collections';
 import { callIsolated } from '@tocsin/common/errors/isolate';
 import type { Log } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
-import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import type { HttpClientOptions } from '@tocsin/http/client/http-client';
 import type { DiscoveryMetrics, DiscoveryUse } from './discovery.metrics';
 import { DnsTargets } from './dns-targets.client';
 import { FileTargets } from './file-targets.loader';

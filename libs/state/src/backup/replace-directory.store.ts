@@ -2,8 +2,8 @@ import { existsSync, lchownSync, lstatSync, readdirSync, renameSync, rmSync, sta
 import { join, resolve } from 'node:path';
 import { AppError } from '@tocsin/common/errors/app-error';
 import { STORAGE_IN_USE } from '@tocsin/common/errors/disk.errors';
-import { type DirectoryLock, lockDirectory, makeDirectory } from '../disk/directory-lock.client';
-import { DiskStore } from '../disk/disk-store.client';
+import { type DirectoryLock, lockDirectory, makeDirectory } from '../disk/directory-lock';
+import { DiskStore } from '../disk/disk-store';
 import { makeFilesPrivate } from '../disk/private-files.store';
 import { finishReplacing, getStateFilePath } from '../disk/state-file.store';
 

@@ -6,7 +6,7 @@ import type { Identity } from '@tocsin/http/server/access/identity';
 import type { FastifyReply } from 'fastify';
 import { Platform } from '../instance/platform';
 import type { SnapshotEntry } from './snapshot';
-import { encodeSnapshot } from './snapshot-stream.client';
+import { encodeSnapshot } from './snapshot-stream';
 
 /** The options of the admin API. */
 export abstract class AdminOptions {

@@ -6,7 +6,7 @@ import { testDirectory } from '@tocsin/common/testing/test-directory';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { FaultyDisk } from '../testing/faulty-disk';
-import { DiskStore } from './disk-store.client';
+import { DiskStore } from './disk-store';
 import { createStateFile, getStateFilePath, StateFile } from './state-file.store';
 
 const PAGE = 4_096;

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { STORAGE_IN_USE } from '@tocsin/common/errors/disk.errors';
 import { type ChildProgram, useProgram } from '@tocsin/common/testing/child-program';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { lockDirectory, makeDirectory } from './directory-lock.client';
+import { lockDirectory, makeDirectory } from './directory-lock';
 
 const start = useProgram(`
-  import { lockDirectory } from '@tocsin/state/disk/directory-lock.client';
+  import { lockDirectory } from '@tocsin/state/disk/directory-lock';
   lockDirectory(process.argv[2]).then(
     () => { console.log('held'); setInterval(() => {}, 1000); },
     (error) => console.log(error.message),

@@ -7,7 +7,7 @@ import { type WatchdogMessage, watchMainThread } from '@tocsin/common/watchdog/w
 import { rowId, type Write } from './disk-table';
 import { findChange, isSameInode, readIdentities, readLockIdentity } from './file-identity.store';
 import { closeWithoutWriting, createStateFile, FILES_REPLACED, isDiskFull, StateFile } from './state-file.store';
-import type { WriterReply, WriterOpenMessage, WriterRequest } from './writer.client';
+import type { WriterReply, WriterOpenMessage, WriterRequest } from './writer';
 
 /** Longest time between a commit and the flush of the write-ahead log, ms. A power failure loses at most this. */
 const FLUSH_MS = 1_000;

@@ -5,7 +5,7 @@ import { nullLog } from '@tocsin/common/log/log';
 import { useProgram } from '@tocsin/common/testing/child-program';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { DiskStore } from '../disk/disk-store.client';
+import { DiskStore } from '../disk/disk-store';
 import { DEFERRED_MS, MemoryStore } from '../disk/disk-table';
 import { FaultyDisk } from '../testing/faulty-disk';
 import { DiskDueQueue } from './disk-due-queue';
@@ -157,7 +157,7 @@ describe('DiskDueQueue after a restart', () => {
 
   const claimAndDie = useProgram(`
     import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
-    import { DiskStore } from '@tocsin/state/disk/disk-store.client';
+    import { DiskStore } from '@tocsin/state/disk/disk-store';
     import { machineClock as clock } from '@tocsin/common/time/clock';
     const store = await DiskStore.open(process.argv[2]);
     const queue = new DiskDueQueue({ queue: 'q', store, clock });

@@ -4,7 +4,7 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { MemoryStore } from '../disk/disk-table';
 import { DiskDueQueue } from './disk-due-queue';
-import { DueRunner, type DueRunnerOptions, type LeasedClaim } from './due-runner.task';
+import { DueRunner, type DueRunnerOptions, type LeasedClaim } from './due-runner';
 
 const LEASE = 4_000;
 

@@ -1,7 +1,7 @@
 import { chunk, getOrAdd, sumBy } from '@tocsin/common/collections';
 import { callListeners } from '@tocsin/common/errors/isolate';
 import { type LuaCommand, createLuaCommand, runLua } from '../redis/lua-command.loader';
-import type { RedisAccess } from '../redis/redis-connection.client';
+import type { RedisAccess } from '../redis/redis-connection';
 import type { RedisKeys } from '../redis/redis-keys';
 import arm from './commands/arm.lua';
 import armDueText from './commands/armDue-N.lua';

@@ -2,10 +2,10 @@ import { nullLog } from '@tocsin/common/log/log';
 import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { machineClock } from '@tocsin/common/time/clock';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { DiskStore } from '../disk/disk-store.client';
+import { DiskStore } from '../disk/disk-store';
 import { getStateFilePath } from '../disk/state-file.store';
 import { RedisServer } from '../testing/redis-server';
-import { openBackend } from './backend.client';
+import { openBackend } from './backend';
 
 describe('openBackend with Redis', () => {
   it('warns only if the storage directory has a state, which it ignores', async () => {

@@ -1,7 +1,7 @@
 import { type Log, nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import type { RedisConnection } from '../redis/redis-connection.client';
+import type { RedisConnection } from '../redis/redis-connection';
 import { useRedis } from '../testing/redis-fixture';
 import { SingleInstanceRegistry } from './instance-registry';
 import { RedisInstanceRegistry } from './redis-instance-registry';

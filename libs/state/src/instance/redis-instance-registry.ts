@@ -2,7 +2,7 @@ import { indexBy } from '@tocsin/common/collections';
 import type { Log } from '@tocsin/common/log/log';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import type { TextMap } from '@tocsin/go/maps';
-import type { RedisAccess } from '../redis/redis-connection.client';
+import type { RedisAccess } from '../redis/redis-connection';
 import { addLiveDetails, type Instance, INSTANCE_TTL_MS, type InstanceRegistry } from './instance-registry';
 
 const HEARTBEAT_MS = 1_000;

@@ -4,9 +4,9 @@ import { type Log, nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { afterEach, describe, expect, it } from 'vitest';
 import { listAclRules } from '../redis/needed-commands';
-import { RedisConnection } from '../redis/redis-connection.client';
+import { RedisConnection } from '../redis/redis-connection';
 import { useRedis } from '../testing/redis-fixture';
-import { RedisPermissions } from './redis-permissions.client';
+import { RedisPermissions } from './redis-permissions';
 
 const redis = useRedis();
 const clock = new FakeClock();

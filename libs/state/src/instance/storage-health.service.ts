@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import type { ProcessHealth } from '@tocsin/http/server/base.controller';
-import { findFatalStorageProblem } from './backend.client';
+import { findFatalStorageProblem } from './backend';
 import { Platform } from './platform';
 
 /** Reports a process as unhealthy if its storage has failed in a way that only a restart can fix. */

@@ -16,7 +16,7 @@ import {
   type WorkerOptions,
 } from 'bullmq';
 import type { RedisClient } from '../redis/lua-command.loader';
-import type { RedisAccess, RedisConnection } from '../redis/redis-connection.client';
+import type { RedisAccess, RedisConnection } from '../redis/redis-connection';
 import { getConnectionOptions } from './bullmq-connection';
 import { type QueueDefinition, readPayload } from './queue';
 

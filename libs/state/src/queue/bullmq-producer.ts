@@ -3,7 +3,7 @@ import { isRedisUnreachable } from '@tocsin/common/errors/redis-unreachable';
 import { createFailureLog, type FailureLog, type Log } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { Queue, QueueOptions } from 'bullmq';
-import type { RedisAccess } from '../redis/redis-connection.client';
+import type { RedisAccess } from '../redis/redis-connection';
 import { getConnectionOptions } from './bullmq-connection';
 import { type QueueDefinition, type QueueProducer, readPayload } from './queue';
 

@@ -1,6 +1,6 @@
 import { gauge } from '@tocsin/common/metrics/metric-definition';
 import { type MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
-import type { QueueStatus } from './queue-status.client';
+import type { QueueStatus } from './queue-status';
 
 export const queueMetrics = {
   depth: gauge('tocsin_alerts_queue_depth', 'Jobs in the alerts queue that no notifier has finished processing.'),

@@ -6,9 +6,9 @@ import { Redis } from 'ioredis';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { RedisDueQueue } from '../due-queue/redis-due-queue';
 import { RedisServer } from '../testing/redis-server';
-import { RedisConnection, type RedisConnectionOptions } from './redis-connection.client';
+import { RedisConnection, type RedisConnectionOptions } from './redis-connection';
 import { redisKeys } from './redis-keys';
-import { checkRedisServer } from './redis-server.client';
+import { checkRedisServer } from './redis-server';
 
 const servers: RedisServer[] = [];
 const connections: RedisConnection[] = [];

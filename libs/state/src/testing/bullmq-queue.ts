@@ -6,7 +6,7 @@ import { Queue } from 'bullmq';
 import { BullmqConsumer, getConsumerImports, getWorkerOptions } from '../queue/bullmq-consumer';
 import { BullmqProducer, getQueueOptions } from '../queue/bullmq-producer';
 import type { QueueDefinition, QueueProducer } from '../queue/queue';
-import type { RedisConnection } from '../redis/redis-connection.client';
+import type { RedisConnection } from '../redis/redis-connection';
 import type { RedisKeys } from '../redis/redis-keys';
 
 interface BullmqOptions<Payload> {

@@ -1,4 +1,4 @@
-import { type Disk, REAL_DISK } from '../disk/disk-store.client';
+import { type Disk, REAL_DISK } from '../disk/disk-store';
 import { Tables, type Write } from '../disk/disk-table';
 
 /** A real disk that a test can make look full, slow or read-only. */

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { type Log, nullLog } from '@tocsin/common/log/log';
 import { Redis } from 'ioredis';
 import { afterAll, afterEach, beforeAll, beforeEach, expect } from 'vitest';
-import { RedisConnection } from '../redis/redis-connection.client';
+import { RedisConnection } from '../redis/redis-connection';
 import { type RedisKeys, redisKeys } from '../redis/redis-keys';
 import { RedisServer } from './redis-server';
 

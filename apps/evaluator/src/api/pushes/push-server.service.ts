@@ -2,7 +2,7 @@ import { Injectable, Module } from '@nestjs/common';
 import { OnStart } from '@tocsin/common/lifecycle/lifecycle.service';
 import { ShutdownService } from '@tocsin/common/lifecycle/shutdown.service';
 import { AuditLog } from '@tocsin/http/server/access/audit-log';
-import { HttpServer } from '@tocsin/http/server/http-server.handler';
+import { HttpServer } from '@tocsin/http/server/http-server';
 import { DatasourceService } from '../../datasource/datasource.service';
 import { WebService } from '../../web/web.service';
 import { MetricsInputController, PushServerController } from './metrics-input.controller';

@@ -2,7 +2,7 @@ import { Controller, Get, Req, Res } from '@nestjs/common';
 import { Clock } from '@tocsin/common/time/clock';
 import { escapeHtml } from '@tocsin/go/text/escape';
 import { compareBytes } from '@tocsin/go/text/strings';
-import { toAccessError } from '@tocsin/http/server/access/access-gate.handler';
+import { toAccessError } from '@tocsin/http/server/access/access-gate';
 import { Caller, Open } from '@tocsin/http/server/access/access.decorator';
 import type { Identity } from '@tocsin/http/server/access/identity';
 import { isPermitted, requireRole } from '@tocsin/http/server/access/permission';

@@ -3,7 +3,7 @@ import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Log } from '@tocsin/common/log/log';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { RedisDueQueue } from '@tocsin/state/due-queue/redis-due-queue';
-import { RedisBackend } from '@tocsin/state/instance/backend.client';
+import { RedisBackend } from '@tocsin/state/instance/backend';
 import { Instance, type InstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import { RedisInstanceRegistry } from '@tocsin/state/instance/redis-instance-registry';
 import { createLuaCommand, runLua } from '@tocsin/state/redis/lua-command.loader';

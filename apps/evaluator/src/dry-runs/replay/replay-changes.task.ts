@@ -1,4 +1,4 @@
-import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import type { HttpClientOptions } from '@tocsin/http/client/http-client';
 import { printExpression } from '@tocsin/promql/print-expression';
 import { type DatasourceOptions, DatasourceServers } from '../../datasource/datasource-servers.client';
 import { ALERT_SERIES, type RuleGroup } from '../../rules/rule-group';

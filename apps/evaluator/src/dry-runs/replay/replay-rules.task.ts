@@ -4,7 +4,7 @@ import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { ascending } from '@tocsin/common/order';
 import { sleep } from '@tocsin/common/time/clock';
 import { stepThroughTime } from '@tocsin/common/time/progress';
-import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import type { HttpClientOptions } from '@tocsin/http/client/http-client';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-config';
 import { RemoteWriteTarget } from '@tocsin/remote-write/remote-write-target.client';

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { MachineClock } from '@tocsin/common/time/clock';
-import { DiskStore } from '@tocsin/state/disk/disk-store.client';
+import { DiskStore } from '@tocsin/state/disk/disk-store';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
 import { describe, expect, it } from 'vitest';

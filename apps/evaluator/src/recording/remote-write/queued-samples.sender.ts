@@ -5,7 +5,7 @@ import type { Clock } from '@tocsin/common/time/clock';
 import type { RemoteWriteTarget } from '@tocsin/remote-write/remote-write-target.client';
 import type { RemoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
 import { type DueQueue, LEASE_MS, type PartitionCapacity, POISON_INTERVAL_MS } from '@tocsin/state/due-queue/due-queue';
-import { DueRunner, type LeasedClaim } from '@tocsin/state/due-queue/due-runner.task';
+import { DueRunner, type LeasedClaim } from '@tocsin/state/due-queue/due-runner';
 import type { Rejection, SampleQueue } from './sample-queue';
 import { decodeRecord, splitRecord, type SampleRecord } from './sample-record';
 

@@ -3,7 +3,7 @@ import { callListeners } from '@tocsin/common/errors/isolate';
 import type { Arm } from '@tocsin/state/due-queue/due-queue';
 import { toArmArgs, dueSnippets } from '@tocsin/state/due-queue/redis-due-queue';
 import { createLuaCommand, runLua } from '@tocsin/state/redis/lua-command.loader';
-import type { RedisAccess } from '@tocsin/state/redis/redis-connection.client';
+import type { RedisAccess } from '@tocsin/state/redis/redis-connection';
 import addSamplesText from './commands/addSamples-N.lua';
 import countSamplesText from './commands/countSamples-1.lua';
 import removeSentSamplesText from './commands/removeSentSamples-2.lua';

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Log } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
-import { HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import { HttpClientOptions } from '@tocsin/http/client/http-client';
 import { RemoteWriteMetrics } from '@tocsin/remote-write/remote-write.metrics';
 import { ReplicaHealthService } from '../../cluster/replica-health.service';
 import { RemoteSeriesWriter } from './remote-series-writer.client';

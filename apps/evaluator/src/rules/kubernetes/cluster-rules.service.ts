@@ -1,6 +1,6 @@
 import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import type { Log } from '@tocsin/common/log/log';
-import type { HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import type { HttpClientOptions } from '@tocsin/http/client/http-client';
 import type { RuleParseOptions } from '../parse-rule-files';
 import type { ValidRulesStore } from '../valid-rules.store';
 import type { KubernetesOptions } from './kubernetes-options';

@@ -1,6 +1,6 @@
 import { type Log, createFailureLog } from '@tocsin/common/log/log';
 import { sleep, type Timer } from '@tocsin/common/time/clock';
-import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client';
 import type { KubernetesOptions } from './kubernetes-options';
 import { type Resource, toResourceKey } from './resource-event';
 import { ResourceWatch } from './resource-watch.client';

@@ -1,7 +1,7 @@
 import { Module } from '@nestjs/common';
 import { factory } from '@tocsin/common/lifecycle/factory.provider';
 import { Log } from '@tocsin/common/log/log';
-import { HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import { HttpClientOptions } from '@tocsin/http/client/http-client';
 import { RulesModule } from '../rules.module';
 import { SavedRulesService } from '../saved-rules.service';
 import { ClusterOptions, ClusterRules, openClusterRules } from './cluster-rules.service';

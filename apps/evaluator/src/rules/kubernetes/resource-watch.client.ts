@@ -4,7 +4,7 @@ import { describeError } from '@tocsin/common/log/log';
 import { getBackoffMs } from '@tocsin/common/time/backoff';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import type { TextMap } from '@tocsin/go/maps';
-import type { HttpClient } from '@tocsin/http/client/http-client.client';
+import type { HttpClient } from '@tocsin/http/client/http-client';
 import { type ApiStatus, readResourceEvent, readResourceList, type Resource, toResourceKey } from './resource-event';
 
 const PAGE_SIZE = 500;

@@ -1,4 +1,4 @@
-import type { Suppression } from '../../storage/notifications/suppression';
+import type { Suppression } from '../../suppression/suppression';
 
 export const NO_SUPPRESSION: Suppression = {
   inhibitedBy: () => null,

@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { ConfigReloader } from '@tocsin/common/lifecycle/config-reloader.task';
+import { ConfigReloader } from '@tocsin/common/lifecycle/config-reloader';
 import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { describeError } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';

@@ -3,7 +3,7 @@ import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
-import { StateConnection } from '../../storage/cluster/state-connection';
+import { StateConnection } from '../../storage/connection/state-connection';
 import { Timeline } from '../../storage/timeline/timeline-event';
 import { ActiveConfig } from '../active-config';
 import { createConfigComparisonTask } from './config-divergence.service';

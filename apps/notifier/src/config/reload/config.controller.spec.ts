@@ -1,7 +1,7 @@
 import { Module } from '@nestjs/common';
 import { nullLog } from '@tocsin/common/log/log';
 import { Clock, machineClock } from '@tocsin/common/time/clock';
-import { HttpServer } from '@tocsin/http/server/http-server.handler';
+import { HttpServer } from '@tocsin/http/server/http-server';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { aNotifierConfig } from '../../app/testing/a-config';
 import { ActiveConfig } from '../active-config';

@@ -3,7 +3,7 @@ import { callIsolated } from '@tocsin/common/errors/isolate';
 import { OnStart } from '@tocsin/common/lifecycle/lifecycle.service';
 import { DeliverDueService } from '../../dispatch/delivery/deliver-due.service';
 import { EarlyFlushesService } from '../../dispatch/flush/early-flushes.service';
-import { ChatConnectionsService } from '../../on-call/links/chat-connections.service';
+import { ChatConnectionsService } from '../../on-call/actions/chat-connections.service';
 import { ShiftWorkersService } from '../../on-call/shifts/shift-workers.service';
 import { IgnoredSettingsAlertService } from './ignored-settings-alert.service';
 

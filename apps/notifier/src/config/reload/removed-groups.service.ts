@@ -4,7 +4,7 @@ import { createFailureLog, Log } from '@tocsin/common/log/log';
 import { clamp } from '@tocsin/common/order';
 import { Clock, type Timer } from '@tocsin/common/time/clock';
 import { CarryOverService } from '../../on-call/carry-over/carry-over.service';
-import { StateConnection } from '../../storage/cluster/state-connection';
+import { StateConnection } from '../../storage/connection/state-connection';
 import { ActiveConfig } from '../active-config';
 import type { RemovedByReload } from './removed-by-reload';
 import { RetireGroupsService } from './retire-groups.service';

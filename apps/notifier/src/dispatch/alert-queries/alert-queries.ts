@@ -5,7 +5,7 @@ import type { LabelRegex } from '@tocsin/labels/matchers/label-regex';
 import type { Matcher } from '@tocsin/labels/matchers/matcher';
 import type { Receiver } from '../../receivers/receiver.schema';
 import type { AlertView, StoredAlert } from '../../storage/alerts/alert-store';
-import type { Suppression } from '../../storage/notifications/suppression';
+import type { Suppression } from '../../suppression/suppression';
 import { compareFlushOrder, type GroupIndex, type GroupRef } from '../groups';
 
 /** The in-memory state that alert queries search. */

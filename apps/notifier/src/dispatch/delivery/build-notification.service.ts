@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import type { ExpandedNotification } from '../../storage/notifications/alert-references';
-import type { Notification } from '../../storage/notifications/integration';
+import type { Notification } from '../../receivers/integration';
 import {
   isNotifiedAsFiring,
   type NotificationRecord,

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { DeliveryLimits } from '../../storage/notifications/delivery';
-import type { Notification } from '../../storage/notifications/integration';
+import type { DeliveryLimits } from '../../receivers/delivery';
+import type { Notification } from '../../receivers/integration';
 import { NO_RECORD } from '../../storage/notifications/notification-record';
 import { decodeRecord, encodeRecord } from '../../storage/notifications/record-codec';
 import { countNotificationsByHour } from '../../storage/timeline/timeline-query';

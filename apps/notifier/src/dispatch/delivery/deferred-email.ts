@@ -6,7 +6,7 @@ import {
   mapAlertLists,
   toAlertReference,
 } from '../../storage/notifications/alert-references';
-import type { DeliveryOutcome } from '../../storage/notifications/delivery';
+import type { DeliveryOutcome } from '../../receivers/delivery';
 import type { MissedRecipient } from '../../storage/notifications/missed-recipients';
 import {
   type DeferredEmail,

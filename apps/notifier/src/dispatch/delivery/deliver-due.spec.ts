@@ -2,8 +2,8 @@ import { sleep } from '@tocsin/common/time/clock';
 import { LEASE_MS } from '@tocsin/state/due-queue/due-queue';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { RouteSpec } from '../../routing/route';
-import type { DeliveryLimits, DeliveryOutcome } from '../../storage/notifications/delivery';
-import type { Integration } from '../../storage/notifications/integration';
+import type { DeliveryLimits, DeliveryOutcome } from '../../receivers/delivery';
+import type { Integration } from '../../receivers/integration';
 import { toFailedNotificationId } from '../../storage/notifications/notification-log';
 import { BUSY, DELIVERED, DeliveryFixture } from './testing/delivery-fixture';
 

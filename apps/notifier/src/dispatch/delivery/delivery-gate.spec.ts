@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { DEFAULT_LIMITS, type DeliveryLimits } from '../../storage/notifications/delivery';
+import { DEFAULT_LIMITS, type DeliveryLimits } from '../../receivers/delivery';
 import { DeliveryGate } from './delivery-gate';
 import { BUSY, DELIVERED } from './testing/delivery-fixture';
 

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import type { RouteSpec } from '../../routing/route';
-import type { DeliveryLimits, DeliveryOutcome } from '../../storage/notifications/delivery';
-import type { Integration, Notification } from '../../storage/notifications/integration';
+import type { DeliveryLimits, DeliveryOutcome } from '../../receivers/delivery';
+import type { Integration, Notification } from '../../receivers/integration';
 import { NO_RECORD, type PendingNotification } from '../../storage/notifications/notification-record';
 import { getDeliveryDueMs } from './delivery-order';
 import { BUSY, DELIVERED, DeliveryFixture } from './testing/delivery-fixture';

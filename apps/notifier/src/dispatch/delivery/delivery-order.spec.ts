@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { afterEach, describe, expect, it } from 'vitest';
 import { aRoute } from '../../app/testing/a-config';
 import type { RouteSpec } from '../../routing/route';
-import type { DeliveryLimits, DeliveryOutcome } from '../../storage/notifications/delivery';
-import type { Notification } from '../../storage/notifications/integration';
+import type { DeliveryLimits, DeliveryOutcome } from '../../receivers/delivery';
+import type { Notification } from '../../receivers/integration';
 import {
   NO_RECORD,
   type NotificationRecord,

@@ -1,8 +1,8 @@
 // The values that the steps of a delivery pass to each other. `DeliverDueService` has the sequence. Times are epoch ms.
-import type { LeasedClaim } from '@tocsin/state/due-queue/due-runner.task';
+import type { LeasedClaim } from '@tocsin/state/due-queue/due-runner';
 import type { ExpandedNotification } from '../../storage/notifications/alert-references';
-import type { Delivered, DeliveryOutcome, FailedOutcome } from '../../storage/notifications/delivery';
-import type { Integration } from '../../storage/notifications/integration';
+import type { Delivered, DeliveryOutcome, FailedOutcome } from '../../receivers/delivery';
+import type { Integration } from '../../receivers/integration';
 import type { DeferredEmail, NotificationRecord, NotifiedAlert } from '../../storage/notifications/notification-record';
 import type { Delivery } from './delivery-report.service';
 import type { DeliveryStep } from './record-transitions';

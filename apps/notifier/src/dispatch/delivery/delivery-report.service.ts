@@ -5,9 +5,9 @@ import { truncateRunes } from '@tocsin/common/text';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import type { ValueMap } from '@tocsin/go/maps';
 import { UNFINISHED_REASON } from '../../receivers/templates/fallback-message';
-import { type FailedOutcome, isShortRateLimit } from '../../storage/notifications/delivery';
+import { type FailedOutcome, isShortRateLimit } from '../../receivers/delivery';
 import type { FailureReason } from '../../storage/notifications/failure-reason';
-import type { Integration } from '../../storage/notifications/integration';
+import type { Integration } from '../../receivers/integration';
 import {
   formatMissedAddresses,
   formatMissedErrors,

@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { UNFINISHED_REASON } from '../../receivers/templates/fallback-message';
 import type { RouteSpec } from '../../routing/route';
-import type { DeliveryLimits, DeliveryOutcome } from '../../storage/notifications/delivery';
-import type { Integration } from '../../storage/notifications/integration';
+import type { DeliveryLimits, DeliveryOutcome } from '../../receivers/delivery';
+import type { Integration } from '../../receivers/integration';
 import { BUSY, DELIVERED, DeliveryFixture } from './testing/delivery-fixture';
 
 const KEY = 'team/webhook/0';

@@ -3,7 +3,7 @@ import type { MemberFault } from '@tocsin/api/health';
 import { setNewest } from '@tocsin/common/collections';
 import { Clock } from '@tocsin/common/time/clock';
 import type { Claim } from '@tocsin/state/due-queue/due-queue';
-import type { Integration } from '../../storage/notifications/integration';
+import type { Integration } from '../../receivers/integration';
 import type { PendingNotification } from '../../storage/notifications/notification-record';
 import { ActiveDispatch } from '../active-dispatch';
 import { decideTurn, getFailoverTimeoutMs, type Turn } from '../failover/failover';

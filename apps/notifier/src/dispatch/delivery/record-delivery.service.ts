@@ -7,7 +7,7 @@ import {
   LEASE_MS,
   type NextDue,
 } from '@tocsin/state/due-queue/due-queue';
-import type { LeasedClaim } from '@tocsin/state/due-queue/due-runner.task';
+import type { LeasedClaim } from '@tocsin/state/due-queue/due-runner';
 import { AlertStore } from '../../storage/alerts/alert-store';
 import { reopenAlerts } from '../../storage/alerts/reopen-alerts';
 import { DeliveryQueue } from '../../storage/notifications/due-queues';

@@ -1,7 +1,7 @@
 import { labelHash } from '@tocsin/labels/label-hash';
 import { describe, expect, it } from 'vitest';
 import type { ExpandedNotification } from '../../storage/notifications/alert-references';
-import { aNotifiedAlert } from '../../storage/notifications/integration.contract';
+import { aNotifiedAlert } from '../../receivers/integration.contract';
 import {
   NO_RECORD,
   type NotificationRecord,

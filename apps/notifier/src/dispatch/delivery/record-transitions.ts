@@ -7,8 +7,8 @@ import { listAlertNames } from '../../receivers/templates/alert-texts';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
 import type { ExpandedNotification } from '../../storage/notifications/alert-references';
 import { combineNotifications, isLater } from '../../storage/notifications/combine-notifications';
-import { isShortRateLimit, type FailedOutcome, getRequestedWaitMs } from '../../storage/notifications/delivery';
-import type { Integration } from '../../storage/notifications/integration';
+import { isShortRateLimit, type FailedOutcome, getRequestedWaitMs } from '../../receivers/delivery';
+import type { Integration } from '../../receivers/integration';
 import {
   type DeliveredNotification,
   type Failover,

@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import { Clock } from '@tocsin/common/time/clock';
-import type { LeasedClaim } from '@tocsin/state/due-queue/due-runner.task';
+import type { LeasedClaim } from '@tocsin/state/due-queue/due-runner';
 import type { ExpandedNotification } from '../../storage/notifications/alert-references';
-import { type FailedOutcome, getDeliveryDeadlineMs, isShortRateLimit } from '../../storage/notifications/delivery';
+import { type FailedOutcome, getDeliveryDeadlineMs, isShortRateLimit } from '../../receivers/delivery';
 import { DeliveryQueue } from '../../storage/notifications/due-queues';
 import { isNotifiedAsFiring, type NotificationRecord } from '../../storage/notifications/notification-record';
 import { ActiveDispatch } from '../active-dispatch';

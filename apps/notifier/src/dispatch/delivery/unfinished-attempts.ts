@@ -3,7 +3,7 @@ import { isResolved } from '@tocsin/labels/alert';
 import { type Claim, SUSPECT_CLAIMS } from '@tocsin/state/due-queue/due-queue';
 import type { AlertView } from '../../storage/alerts/alert-store';
 import type { ExpandedNotification } from '../../storage/notifications/alert-references';
-import { MIN_RETRY_FOR_MS } from '../../storage/notifications/delivery';
+import { MIN_RETRY_FOR_MS } from '../../receivers/delivery';
 import { isNotifiedAsFiring, type NotificationRecord } from '../../storage/notifications/notification-record';
 
 /**

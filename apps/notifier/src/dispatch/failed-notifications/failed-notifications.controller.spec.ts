@@ -1,7 +1,7 @@
 import { Module } from '@nestjs/common';
 import { nullLog } from '@tocsin/common/log/log';
 import { AuditLog, NO_AUDIT_LOG } from '@tocsin/http/server/access/audit-log';
-import { HttpServer } from '@tocsin/http/server/http-server.handler';
+import { HttpServer } from '@tocsin/http/server/http-server';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { FailedNotificationPage } from '../../storage/notifications/notification-log';
 import { FailedRequestsService } from '../failed-requests/failed-requests.service';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import type { StateConnection } from '../../storage/cluster/state-connection';
+import type { StateConnection } from '../../storage/connection/state-connection';
 import { toFailedNotificationId } from '../../storage/notifications/notification-log';
 import { BUSY, DELIVERED, DeliveryFixture } from '../delivery/testing/delivery-fixture';
 import { MissedFailoversService } from './missed-failovers.service';

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Clock } from '@tocsin/common/time/clock';
 import { IGNORE_FAILURES, PeriodicTask } from '@tocsin/common/time/periodic-task';
-import { StateConnection } from '../../storage/cluster/state-connection';
+import { StateConnection } from '../../storage/connection/state-connection';
 import { FailedNotificationsService } from './failed-notifications.service';
 
 const CHECK_INTERVAL_MS = 1_000;

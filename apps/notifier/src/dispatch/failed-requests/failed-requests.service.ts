@@ -5,7 +5,7 @@ import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { describeError, Log } from '@tocsin/common/log/log';
 import { Clock, type Timer } from '@tocsin/common/time/clock';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
-import type { SentRequest } from '../../storage/notifications/integration';
+import type { SentRequest } from '../../receivers/integration';
 import { NotificationLog } from '../../storage/notifications/notification-log';
 import { RetentionOptions } from '../../storage/shared-rows/retention-options';
 import type { RowWrite } from '../../storage/shared-rows/row-store';

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import type { Instance } from '@tocsin/state/instance/instance-registry';
 import { Platform } from '@tocsin/state/instance/platform';
-import { StateConnection } from '../../storage/cluster/state-connection';
+import { StateConnection } from '../../storage/connection/state-connection';
 import { type Peer, type Peers, toPeer } from './peers';
 
 /** Finds the other notifiers by their heartbeats. */

@@ -8,7 +8,7 @@ import type { StoredAlert } from '../../storage/alerts/alert-store';
 import { resolvedText, whyResolved } from '../../storage/alerts/why-resolved';
 import { SENDER_STOPPED } from '../../storage/notifications/alert-references';
 import type { Escalation } from '../../storage/notifications/escalation';
-import type { Integration } from '../../storage/notifications/integration';
+import type { Integration } from '../../receivers/integration';
 import type { RecordChange } from '../../storage/notifications/notification-log';
 import {
   type DeliveredNotification,
@@ -22,7 +22,7 @@ import {
   type SuppressionNote,
   type AcknowledgementSummary,
 } from '../../storage/notifications/notification-record';
-import { findSuppressed, type SuppressedBy, type Suppression } from '../../storage/notifications/suppression';
+import { findSuppressed, type SuppressedBy, type Suppression } from '../../suppression/suppression';
 import type { GroupRef } from '../groups';
 import { assumeOpenIfHistoryLost } from './lost-history';
 import { dropAlertsRefiredSinceBackup } from './restored-state';

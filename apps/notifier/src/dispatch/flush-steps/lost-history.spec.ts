@@ -1,6 +1,6 @@
 import { NO_DATA } from '@tocsin/labels/alert';
 import { afterEach, describe, expect, it } from 'vitest';
-import { NOTIFIER_ENTRIES } from '../../app/backup/notifier-entries';
+import { NOTIFIER_ENTRIES } from '../../admin/backup/notifier-entries';
 import { DiskNotificationLog } from '../../storage/notifications/disk-notification-log.store';
 import { isHistoryLost, type NotificationRecord } from '../../storage/notifications/notification-record';
 import { encodeRecord } from '../../storage/notifications/record-codec';

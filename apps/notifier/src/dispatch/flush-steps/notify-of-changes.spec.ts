@@ -1,7 +1,7 @@
 import { labelHash } from '@tocsin/labels/label-hash';
 import { describe, expect, it } from 'vitest';
 import type { DeliveredNotification } from '../../storage/notifications/notification-record';
-import type { LabelledAlert } from '../../storage/notifications/suppression';
+import type { LabelledAlert } from '../../suppression/suppression';
 import { decideNotification, type NotifyInput, filterOpenAlerts } from './notify-of-changes';
 
 const HOUR = 3_600_000;

@@ -6,7 +6,7 @@ import {
   type NotifyVerdict,
   openFingerprints,
 } from '../../storage/notifications/notification-record';
-import { type LabelledAlert, formatSuppressor } from '../../storage/notifications/suppression';
+import { type LabelledAlert, formatSuppressor } from '../../suppression/suppression';
 import { type NotificationDraft, type FlushState, forEachDraft, mustWaitForRegularFlush } from './flush';
 
 /** The flush step that notifies an integration of a new group, of new alerts, and of resolved alerts. */

@@ -4,7 +4,7 @@ import { OnCallGroup } from '../../on-call/on-call-group';
 import { buildPolicy } from '../../on-call/policies/escalation-policy';
 import { anAcknowledgement } from '../../on-call/testing/an-acknowledgement';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
-import { DEFAULT_LIMITS } from '../../storage/notifications/delivery';
+import { DEFAULT_LIMITS } from '../../receivers/delivery';
 import type { Escalation } from '../../storage/notifications/escalation';
 import {
   NO_RECORD,
@@ -13,7 +13,7 @@ import {
   openFingerprints,
   type PendingNotification,
 } from '../../storage/notifications/notification-record';
-import type { SuppressedBy } from '../../storage/notifications/suppression';
+import type { SuppressedBy } from '../../suppression/suppression';
 import { applyDelivery, findAlertsLeavingGroup } from '../delivery/record-transitions';
 import { type FlushContext, type FlushedIntegration, buildNotifiedAlert } from './flush';
 import { decideFlush, type FlushDecision } from './who-is-notified';

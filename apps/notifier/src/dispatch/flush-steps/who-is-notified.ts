@@ -2,7 +2,7 @@ import { getOrAdd } from '@tocsin/common/collections';
 import { isResolved } from '@tocsin/labels/alert';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
 import { mapAlertLists, toAlertReference } from '../../storage/notifications/alert-references';
-import { getDeliveryDeadlineMs, isPageQueued } from '../../storage/notifications/delivery';
+import { getDeliveryDeadlineMs, isPageQueued } from '../../receivers/delivery';
 import type { Escalation } from '../../storage/notifications/escalation';
 import type { RecordChange } from '../../storage/notifications/notification-log';
 import {

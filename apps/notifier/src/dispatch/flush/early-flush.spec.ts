@@ -5,7 +5,7 @@ import { NO_SUPPRESSION } from '../../app/testing/no-suppression';
 import { buildRouteTree } from '../../routing/route';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
 import { NO_RECORD, type NotificationRecord } from '../../storage/notifications/notification-record';
-import type { SuppressedBy, Suppression } from '../../storage/notifications/suppression';
+import type { SuppressedBy, Suppression } from '../../suppression/suppression';
 import { toEarlyFlushEntry, readFlushId } from '../groups';
 import { type DueEarlyFlush, decideEarlyFlushStep, planEarlyFlushes } from './early-flush';
 

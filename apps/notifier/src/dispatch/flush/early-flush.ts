@@ -3,7 +3,7 @@ import { isResolved } from '@tocsin/labels/alert';
 import type { Route } from '../../routing/route';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
 import { NO_RECORD, type NotificationRecord } from '../../storage/notifications/notification-record';
-import { findSuppressed, type Suppression } from '../../storage/notifications/suppression';
+import { findSuppressed, type Suppression } from '../../suppression/suppression';
 import type { FlushContext } from '../flush-steps/flush';
 import { decideNotification } from '../flush-steps/notify-of-changes';
 import { type GroupRef, planOnCallFlush, type PlannedFlush } from '../groups';

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { Clock } from '@tocsin/common/time/clock';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
 import { ReportedEnds } from '../../storage/alerts/reported-ends';
-import type { Suppression } from '../../storage/notifications/suppression';
+import type { Suppression } from '../../suppression/suppression';
 import { ActiveDispatch, listGroupIntegrations } from '../active-dispatch';
 import { DeliveryGates } from '../delivery/delivery-gates.service';
 import { createFlushContext, type FlushContext } from '../flush-steps/flush';

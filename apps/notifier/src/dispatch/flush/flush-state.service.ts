@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { findMax } from '@tocsin/common/collections';
 import { type Arm, type Completion, LEASE_MS } from '@tocsin/state/due-queue/due-queue';
-import type { LeasedClaim } from '@tocsin/state/due-queue/due-runner.task';
+import type { LeasedClaim } from '@tocsin/state/due-queue/due-runner';
 import { AlertStore, type AlertWrite } from '../../storage/alerts/alert-store';
 import { batchWrites, createSettleWrite } from '../../storage/alerts/plan-writes';
 import { FlushQueue } from '../../storage/notifications/due-queues';

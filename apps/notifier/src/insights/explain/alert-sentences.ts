@@ -5,7 +5,7 @@ import { quote } from '@tocsin/go/text/quote';
 import { getFiringSinceMs, NO_DATA, getNoDataEndReason } from '@tocsin/labels/alert';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import { formatLabelSet, type Labels, labelValue, readAlertName } from '@tocsin/labels/label-set';
-import { type EvaluatedRule, findRuleAlert, getFiresAtMs } from '../../ingest/evaluator-client/rule-lookup';
+import { type EvaluatedRule, findRuleAlert, getFiresAtMs } from '../../evaluator-api/rule-lookup';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
 import { resolvedText, whyResolved } from '../../storage/alerts/why-resolved';
 import { describeRejection } from '../../storage/timeline/rejection';

@@ -6,7 +6,7 @@ import type { GroupRef } from '../../dispatch/groups';
 import { createPlainAlert } from '../../ingest/own-alert';
 import type { Route } from '../../routing/route';
 import type { AlertView, StoredAlert } from '../../storage/alerts/alert-store';
-import { findSuppressed, type Suppression } from '../../storage/notifications/suppression';
+import { findSuppressed, type Suppression } from '../../suppression/suppression';
 import { getSilenceState } from '../../suppression/silences/silence';
 import type { ExplainQuestion, Explanation } from './explanation';
 import { listHints } from './hints/list-hints';

@@ -2,7 +2,7 @@ import { describeIntegration } from '@tocsin/api/timeline';
 import { quote } from '@tocsin/go/text/quote';
 import { hasTimedOutWithNoData, NO_DATA } from '@tocsin/labels/alert';
 import { ENDED_HINTS } from '../../ingest/ended-on-arrival.service';
-import { findRuleAlert, getFiresAtMs } from '../../ingest/evaluator-client/rule-lookup';
+import { findRuleAlert, getFiresAtMs } from '../../evaluator-api/rule-lookup';
 import { describeFlapping } from '../../on-call/escalations/escalation-text';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
 import { countRecentFirings } from '../../storage/alerts/recent-firings';

@@ -1,11 +1,11 @@
 import { Module } from '@nestjs/common';
 import { nullLog } from '@tocsin/common/log/log';
-import { HttpServer } from '@tocsin/http/server/http-server.handler';
+import { HttpServer } from '@tocsin/http/server/http-server';
 import type { Labels } from '@tocsin/labels/label-set';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { aRoute } from '../../app/testing/a-config';
 import { buildRouteTree } from '../../routing/route';
-import { DEFAULT_LIMITS } from '../../storage/notifications/delivery';
+import { DEFAULT_LIMITS } from '../../receivers/delivery';
 import { NO_RECORD } from '../../storage/notifications/notification-record';
 import { ExplainController } from './explain.controller';
 import { ExplainService } from './explain.service';

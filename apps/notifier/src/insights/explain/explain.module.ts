@@ -1,8 +1,8 @@
 import { Module } from '@nestjs/common';
 import { ConfigModule } from '../../config/config.module';
 import { DispatchModule } from '../../dispatch/dispatch.module';
-import { ServerUrlsModule } from '../../dispatch/network/server-urls.module';
-import { EvaluatorModule } from '../../ingest/evaluator-client/evaluator.module';
+import { ServerUrlsModule } from '../../addresses/server-urls.module';
+import { EvaluatorModule } from '../../evaluator-api/evaluator.module';
 import { IngestModule } from '../../ingest/ingest.module';
 import { OnCallModule } from '../../on-call/on-call.module';
 import { TimelineModule } from '../../storage/timeline/timeline.module';

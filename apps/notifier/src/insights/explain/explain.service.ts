@@ -7,7 +7,7 @@ import { isResolved } from '@tocsin/labels/alert';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { getFlushTimeMs } from '../../dispatch/flush-steps/flush';
-import { omitLaggingAlerts, type RuleLookup, splitRulesByLabels } from '../../ingest/evaluator-client/rule-lookup';
+import { omitLaggingAlerts, type RuleLookup, splitRulesByLabels } from '../../evaluator-api/rule-lookup';
 import { MAX_LOOKAHEAD_MS } from '../../on-call/schedules/schedule';
 import { explainAlert, explainLater } from './explain-alert';
 import type { Explanation } from './explanation';

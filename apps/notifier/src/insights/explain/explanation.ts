@@ -1,9 +1,9 @@
 import type { Explanation as ApiExplanation, ExplainedRoute } from '@tocsin/api/explanation';
 import type { LatePush } from '@tocsin/api/pushes';
 import type { EndedOnArrival } from '../../ingest/ended-on-arrival.service';
-import type { PendingPeriods } from '../../ingest/evaluator-client/pending-periods';
-import type { RuleData } from '../../ingest/evaluator-client/rule-data';
-import type { RuleLookup } from '../../ingest/evaluator-client/rule-lookup';
+import type { PendingPeriods } from '../../evaluator-api/pending-periods';
+import type { RuleData } from '../../evaluator-api/rule-data';
+import type { RuleLookup } from '../../evaluator-api/rule-lookup';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
 import type { DatedRejection } from '../../storage/timeline/rejection';
 import type { TimelineEvent } from '../../storage/timeline/timeline-event';

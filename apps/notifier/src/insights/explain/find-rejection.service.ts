@@ -3,7 +3,7 @@ import { descending } from '@tocsin/common/order';
 import { DAY_MS } from '@tocsin/common/time/units';
 import { type Labels, labelSetsEqual, readAlertName } from '@tocsin/labels/label-set';
 import { compileQueryMatchers } from '@tocsin/labels/matchers/matcher';
-import { hasLabels } from '../../ingest/evaluator-client/rule-lookup';
+import { hasLabels } from '../../evaluator-api/rule-lookup';
 import { FloodsService } from '../../ingest/floods.service';
 import { RejectedAlertsService } from '../../ingest/rejected-alerts.service';
 import { describeShortage } from '../../storage/alerts/memory-budget';

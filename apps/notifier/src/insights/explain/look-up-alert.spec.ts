@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { EvaluatedRule } from '../../ingest/evaluator-client/rule-lookup';
+import type { EvaluatedRule } from '../../evaluator-api/rule-lookup';
 import type { AlertView } from '../../storage/alerts/alert-store';
 import { lookUpAlert } from './look-up-alert';
 

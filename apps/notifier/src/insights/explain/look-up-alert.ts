@@ -7,7 +7,7 @@ import { isResolved } from '@tocsin/labels/alert';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { getSeverityRank } from '@tocsin/labels/severity';
-import { type EvaluatedRule, hasLabels, type RuleLookup } from '../../ingest/evaluator-client/rule-lookup';
+import { type EvaluatedRule, hasLabels, type RuleLookup } from '../../evaluator-api/rule-lookup';
 import type { AlertView, StoredAlert } from '../../storage/alerts/alert-store';
 
 /** The alert that a user's labels refer to. */

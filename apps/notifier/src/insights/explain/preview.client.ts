@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
-import { type TaskResult, WorkerThread } from '@tocsin/common/worker/worker-thread.client';
+import { type TaskResult, WorkerThread } from '@tocsin/common/worker/worker-thread';
 import { MatcherParsing } from '@tocsin/http/requests/query.schema';
 import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
 import { ActiveConfig } from '../../config/active-config';

@@ -6,7 +6,7 @@ import type { MatcherMode } from '@tocsin/labels/matchers/parse-matchers';
 import { NotificationFacts } from '../../receivers/templates/notification-facts';
 import { buildTemplates, type TemplateFile, withHandlebars } from '../../receivers/templates/open-templates.loader';
 import type { Rendered, TemplateLanguage, TemplateLibrary } from '../../receivers/templates/templates';
-import type { Notification } from '../../storage/notifications/integration';
+import type { Notification } from '../../receivers/integration';
 import { toSimulationJson } from './simulation-json';
 import { parseScenario } from './simulation/scenario.schema';
 import { prepareConfig } from './simulation/simulated-config.loader';

@@ -1,11 +1,11 @@
 import { Module } from '@nestjs/common';
 import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import { HttpServer } from '@tocsin/http/server/http-server.handler';
+import { HttpServer } from '@tocsin/http/server/http-server';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { aNotifierConfig } from '../../app/testing/a-config';
 import type { ActiveConfig } from '../../config/active-config';
-import type { ServerUrls } from '../../dispatch/network/server-urls';
+import type { ServerUrls } from '../../addresses/server-urls';
 import { PreviewClient } from './preview.client';
 import { RenderTemplateController } from './preview.controller';
 import { RenderTemplateService } from './templates/render-template.service';

@@ -5,9 +5,9 @@ import type { Rules } from '@tocsin/api/rules';
 import { unique } from '@tocsin/common/collections';
 import { findSimilarName } from '@tocsin/common/errors/input-errors';
 import { type Labels, labelValue, readAlertName } from '@tocsin/labels/label-set';
-import { DatasourceClient } from '../../ingest/evaluator-client/datasource.client';
-import { EvaluatorClient, loadData } from '../../ingest/evaluator-client/evaluator.client';
-import type { PendingPeriods } from '../../ingest/evaluator-client/pending-periods';
+import { DatasourceClient } from '../../evaluator-api/datasource.client';
+import { EvaluatorClient, loadData } from '../../evaluator-api/evaluator.client';
+import type { PendingPeriods } from '../../evaluator-api/pending-periods';
 import {
   buildRulesPath,
   type EvaluatedRule,
@@ -15,7 +15,7 @@ import {
   findRuleAlert,
   readRules,
   type RuleLookup,
-} from '../../ingest/evaluator-client/rule-lookup';
+} from '../../evaluator-api/rule-lookup';
 import type { Explanation } from './explanation';
 import type { Hint } from './hints/hint';
 import { listLostLabels, type LostLabel } from './hints/lost-labels';

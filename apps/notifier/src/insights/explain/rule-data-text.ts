@@ -1,6 +1,6 @@
 import { joinShown } from '@tocsin/common/format-count';
-import type { PendingPeriods } from '../../ingest/evaluator-client/pending-periods';
-import type { RuleData } from '../../ingest/evaluator-client/rule-data';
+import type { PendingPeriods } from '../../evaluator-api/pending-periods';
+import type { RuleData } from '../../evaluator-api/rule-data';
 import { formatSetting, formatSpan, type Sentence, sentence } from './sentence';
 
 /**

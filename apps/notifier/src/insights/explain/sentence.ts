@@ -3,7 +3,7 @@ import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duratio
 import { DAY_MS, HOUR_MS } from '@tocsin/common/time/units';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { formatLabelSet, labelValue } from '@tocsin/labels/label-set';
-import type { LabelledAlert } from '../../storage/notifications/suppression';
+import type { LabelledAlert } from '../../suppression/suppression';
 import { getZone } from '../../suppression/time-intervals/time-interval';
 
 /** A sentence in parts, so that each client can show times in its own time zone and link to alerts and silences. */

@@ -1,6 +1,6 @@
 import type { RulesHealth, TargetsHealth } from '@tocsin/api/health';
 import { formatCount } from '@tocsin/common/format-count';
-import type { ReportedHealth } from '../../ingest/evaluator-client/prometheus.client';
+import type { ReportedHealth } from '../../evaluator-api/prometheus.client';
 import { type CheckResult, type Finding, formatNames, toPendingResult, toResult } from './check-result';
 
 /** What a notifier knows about the evaluator. */

@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
-import { EvaluatorClient } from '../../ingest/evaluator-client/evaluator.client';
-import type { ReportedHealth } from '../../ingest/evaluator-client/prometheus.client';
-import { EVALUATOR_TIMEOUT_MS, readResponseData } from '../../ingest/evaluator-client/rule-lookup';
-import { StateConnection } from '../../storage/cluster/state-connection';
+import { EvaluatorClient } from '../../evaluator-api/evaluator.client';
+import type { ReportedHealth } from '../../evaluator-api/prometheus.client';
+import { EVALUATOR_TIMEOUT_MS, readResponseData } from '../../evaluator-api/rule-lookup';
+import { StateConnection } from '../../storage/connection/state-connection';
 import type { EvaluatorFacts } from './evaluator-checks';
 import { EvaluatorStatusService } from './evaluator-status.service';
 

@@ -7,9 +7,9 @@ import { IGNORE_FAILURES, PeriodicTask } from '@tocsin/common/time/periodic-task
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { INSTANCE_TTL_MS } from '@tocsin/state/instance/instance-registry';
-import { EvaluatorClient, loadData } from '../../ingest/evaluator-client/evaluator.client';
-import { EVALUATOR_TIMEOUT_MS } from '../../ingest/evaluator-client/rule-lookup';
-import { StateConnection } from '../../storage/cluster/state-connection';
+import { EvaluatorClient, loadData } from '../../evaluator-api/evaluator.client';
+import { EVALUATOR_TIMEOUT_MS } from '../../evaluator-api/rule-lookup';
+import { StateConnection } from '../../storage/connection/state-connection';
 
 /**
  * Checks run even while no one has the web UI open, so that it can later show when the evaluator became unavailable.

@@ -1,8 +1,8 @@
 import { FakeClock, settle } from '@tocsin/common/testing/fake-clock';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { EvaluatorClient } from '../../ingest/evaluator-client/evaluator.client';
-import type { Evaluator, EvaluatorResponse } from '../../ingest/evaluator-client/rule-lookup';
-import type { StateConnection } from '../../storage/cluster/state-connection';
+import type { EvaluatorClient } from '../../evaluator-api/evaluator.client';
+import type { Evaluator, EvaluatorResponse } from '../../evaluator-api/rule-lookup';
+import type { StateConnection } from '../../storage/connection/state-connection';
 import { EvaluatorStatusService } from './evaluator-status.service';
 
 const jobsWithoutData = [{ job: 'node', since: '2026-01-01T00:00:00Z', keptAlerts: 14 }];

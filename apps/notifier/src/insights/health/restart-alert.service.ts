@@ -3,7 +3,7 @@ import { OnStart } from '@tocsin/common/lifecycle/lifecycle.service';
 import { describeRestartAlert, listHostsToRestart } from '@tocsin/state/instance/member-report';
 import { Platform } from '@tocsin/state/instance/platform';
 import { OwnAlertsService } from '../../ingest/own-alerts.service';
-import { StateConnection } from '../../storage/cluster/state-connection';
+import { StateConnection } from '../../storage/connection/state-connection';
 
 /** Raises the built-in alert `TocsinNeedsRestart` from this notifier's first unhandled error until its restart. */
 @Injectable()

@@ -3,8 +3,8 @@ import type { ConfigState, UnloadedChange } from '@tocsin/api/reloads';
 import { Clock, resultWithin } from '@tocsin/common/time/clock';
 import { FileSnapshot } from '@tocsin/config/file-snapshot.loader';
 import { LastReload } from '@tocsin/config/last-reload.service';
-import { EvaluatorClient, loadData } from '../../ingest/evaluator-client/evaluator.client';
-import { EVALUATOR_TIMEOUT_MS } from '../../ingest/evaluator-client/rule-lookup';
+import { EvaluatorClient, loadData } from '../../evaluator-api/evaluator.client';
+import { EVALUATOR_TIMEOUT_MS } from '../../evaluator-api/rule-lookup';
 
 const MAX_CHANGES = 100;
 

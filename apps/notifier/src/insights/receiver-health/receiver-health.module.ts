@@ -1,7 +1,7 @@
 import { Module } from '@nestjs/common';
 import { DispatchModule } from '../../dispatch/dispatch.module';
 import { TimelineModule } from '../../storage/timeline/timeline.module';
-import { TestNotificationsService } from '../explain/test-notifications/test-notifications.service';
+import { TestNotificationsService } from './test-notifications.service';
 import { ReceiverHealthService } from './receiver-health.service';
 import { ReceiversController } from './receivers.controller';
 

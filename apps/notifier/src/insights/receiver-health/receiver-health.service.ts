@@ -10,7 +10,7 @@ import type { EscalationStep } from '../../on-call/policies/escalation-policy';
 import { findShift } from '../../on-call/schedules/schedule';
 import type { IntegrationConfig } from '../../receivers/integration-kinds';
 import { DeliveryQueue } from '../../storage/notifications/due-queues';
-import type { Integration } from '../../storage/notifications/integration';
+import type { Integration } from '../../receivers/integration';
 
 /** Reports the delivery status of all receivers. */
 @Injectable()

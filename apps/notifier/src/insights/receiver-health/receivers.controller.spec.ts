@@ -1,11 +1,8 @@
 import { Module } from '@nestjs/common';
 import { nullLog } from '@tocsin/common/log/log';
-import { HttpServer } from '@tocsin/http/server/http-server.handler';
+import { HttpServer } from '@tocsin/http/server/http-server';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import {
-  type ReceiverTestResult,
-  TestNotificationsService,
-} from '../explain/test-notifications/test-notifications.service';
+import { type ReceiverTestResult, TestNotificationsService } from './test-notifications.service';
 import { ReceiverHealthService } from './receiver-health.service';
 import { ReceiversController } from './receivers.controller';
 

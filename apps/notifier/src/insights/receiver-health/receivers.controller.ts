@@ -8,8 +8,8 @@ import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import * as z from 'zod';
 import { alertStatus, labelSet, textRecord } from '../explain/request-fields.schema';
-import { describeUnknownIntegration } from '../explain/test-notifications/test-notification';
-import { TestNotificationsService } from '../explain/test-notifications/test-notifications.service';
+import { describeUnknownIntegration } from './test-notification';
+import { TestNotificationsService } from './test-notifications.service';
 import { ReceiverHealthService } from './receiver-health.service';
 
 /** Body of `POST /api/tocsin/v1/receivers/{name}/test`, which may be empty. */

@@ -1,5 +1,5 @@
 import { Module } from '@nestjs/common';
-import { EvaluatorModule } from '../../ingest/evaluator-client/evaluator.module';
+import { EvaluatorModule } from '../../evaluator-api/evaluator.module';
 import { TimelineModule } from '../../storage/timeline/timeline.module';
 import { ReportController } from './report.controller';
 import { ReportService } from './report.service';

@@ -7,7 +7,7 @@ import { DAY_MS } from '@tocsin/common/time/units';
 import { isResolved } from '@tocsin/labels/alert';
 import pLimit from 'p-limit';
 import { ActiveConfig } from '../../config/active-config';
-import { EvaluatorClient, loadData } from '../../ingest/evaluator-client/evaluator.client';
+import { EvaluatorClient, loadData } from '../../evaluator-api/evaluator.client';
 import { AlertStore } from '../../storage/alerts/alert-store';
 import type { NotifyReason } from '../../storage/notifications/notification-record';
 import { buildTimedOutEvents } from '../../storage/timeline/alert-events';

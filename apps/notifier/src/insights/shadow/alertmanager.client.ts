@@ -2,7 +2,7 @@ import { AppError } from '@tocsin/common/errors/app-error';
 import { describeError } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { TextMap } from '@tocsin/go/maps';
-import type { HttpClient } from '@tocsin/http/client/http-client.client';
+import type { HttpClient } from '@tocsin/http/client/http-client';
 import type { Silence } from '../../suppression/silences/silence';
 import {
   type ListedAlert,

@@ -1,6 +1,6 @@
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { describe, expect, it } from 'vitest';
-import type { Notification } from '../../storage/notifications/integration';
+import type { Notification } from '../../receivers/integration';
 import { ComparisonService } from './comparison.service';
 import { ComparisonStore } from './comparison.store';
 

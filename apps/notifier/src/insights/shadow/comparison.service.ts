@@ -9,7 +9,7 @@ import { ActiveConfig } from '../../config/active-config';
 import { CurrentSuppression } from '../../dispatch/flush/current-suppression';
 import type { InvalidAlert } from '../../ingest/alerts.schema';
 import { AlertStore } from '../../storage/alerts/alert-store';
-import type { Integration, Notification } from '../../storage/notifications/integration';
+import type { Integration, Notification } from '../../receivers/integration';
 import type { ListedGroup } from './alertmanager-responses';
 import type { ReplicaCounters } from './alertmanager.client';
 import { compareAlerts, type Decision, type Finding, toFindingKey } from './compare-alerts';

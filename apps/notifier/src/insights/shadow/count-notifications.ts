@@ -1,5 +1,5 @@
 import { filterAddedAlerts } from '../../dispatch/flush-steps/notify-of-changes';
-import type { Notification } from '../../storage/notifications/integration';
+import type { Notification } from '../../receivers/integration';
 import { isNotifiedAsFiring, type NotifyReason } from '../../storage/notifications/notification-record';
 import type { ReplicaCounters } from './alertmanager.client';
 

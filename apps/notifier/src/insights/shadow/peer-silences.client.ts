@@ -1,10 +1,10 @@
 import { Injectable } from '@nestjs/common';
 import { indexBy } from '@tocsin/common/collections';
 import { ascending } from '@tocsin/common/order';
-import { HttpClient, HttpClientOptions } from '@tocsin/http/client/http-client.client';
+import { HttpClient, HttpClientOptions } from '@tocsin/http/client/http-client';
 import { DEFAULT_HTTP_CONFIG, NO_TLS_CONFIG } from '@tocsin/http/client/http-config';
-import { AddressOptions } from '../../dispatch/network/address-options';
-import { ServerUrls } from '../../dispatch/network/server-urls';
+import { AddressOptions } from '../../addresses/address-options';
+import { ServerUrls } from '../../addresses/server-urls';
 import type { Silence } from '../../suppression/silences/silence';
 
 /** The flag that names running Alertmanagers from which silences can be imported. */

@@ -5,7 +5,7 @@ import { type ConfigOptions, readConfig } from '../../config/config.loader';
 import type { NotifierConfig } from '../../config/notifier-config';
 import { IntegrationRegistry } from '../../receivers/configured.integration';
 import { describeIntegration, type IntegrationConfig } from '../../receivers/integration-kinds';
-import type { Integration, Notification } from '../../storage/notifications/integration';
+import type { Integration, Notification } from '../../receivers/integration';
 import { repairReportedConfig } from './repair-reported-config';
 
 type NotificationListener = (integration: Pick<Integration, 'kind' | 'key'>, notification: Notification) => void;

@@ -2,7 +2,7 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { describe, expect, it } from 'vitest';
 import { aStoredAlert } from '../../app/testing/an-alert';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
-import type { StateStatus } from '../../storage/cluster/state-status';
+import type { StateStatus } from '../../storage/connection/state-status';
 import type { TimelineEvent } from '../../storage/timeline/timeline-event';
 import { AlertEndsService } from './alert-ends.service';
 

@@ -3,7 +3,7 @@ import { isRealResolution, type ReceivedDetail } from '@tocsin/api/timeline';
 import { Clock } from '@tocsin/common/time/clock';
 import { AlertStore } from '../../storage/alerts/alert-store';
 import { whyResolved } from '../../storage/alerts/why-resolved';
-import { StateConnection } from '../../storage/cluster/state-connection';
+import { StateConnection } from '../../storage/connection/state-connection';
 import { TimelineQueriesService } from '../../storage/timeline/timeline-queries.service';
 
 /** Finds out whether the alerts of an earlier notification have really resolved. */

@@ -3,7 +3,7 @@ import { sanitizeName } from '@tocsin/http/requests/requester';
 import { isResolved } from '@tocsin/labels/alert';
 import { type AlertView, getAlerts, type StoredAlert } from '../../storage/alerts/alert-store';
 import type { AcknowledgementSummary } from '../../storage/notifications/notification-record';
-import type { Suppression } from '../../storage/notifications/suppression';
+import type { Suppression } from '../../suppression/suppression';
 import { isAcknowledgingSilence, getSilenceState } from '../../suppression/silences/silence';
 import type { SilenceView } from '../../suppression/silences/silence-store';
 import { type AcknowledgementView, findAcknowledgement, normalizeNote } from './acknowledgement';

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { Clock } from '@tocsin/common/time/clock';
 import { CurrentSuppression } from '../../dispatch/flush/current-suppression';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
-import { findSuppressed } from '../../storage/notifications/suppression';
+import { findSuppressed } from '../../suppression/suppression';
 import { findLongestSilence } from '../../suppression/silences/silence';
 import { SilenceStore } from '../../suppression/silences/silence-store';
 import { ActiveOnCall } from '../active-on-call';

@@ -1,7 +1,7 @@
 import { ascending } from '@tocsin/common/order';
 import { MAX_AHEAD_MS } from '@tocsin/common/time/set-back';
 import type { Escalation, Page } from '../../storage/notifications/escalation';
-import type { Integration } from '../../storage/notifications/integration';
+import type { Integration } from '../../receivers/integration';
 import { NO_RECORD, type NotificationRecord } from '../../storage/notifications/notification-record';
 import type { UpcomingContact } from './escalation-text';
 import { hasAccepted, hasFailed } from './page-outcomes';

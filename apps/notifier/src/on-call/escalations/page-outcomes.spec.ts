@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { DEFAULT_LIMITS, type DeliveryLimits } from '../../storage/notifications/delivery';
+import { DEFAULT_LIMITS, type DeliveryLimits } from '../../receivers/delivery';
 import { NO_RECORD, type PendingNotification } from '../../storage/notifications/notification-record';
 import { getSendableMs } from './page-outcomes';
 

@@ -1,5 +1,5 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
-import { CALENDAR_LINK_PATH } from '../links/action-links';
+import { CALENDAR_LINK_PATH } from '../actions/action-links';
 
 /** The shifts that a calendar contains. Null stands for all people, or all schedules. */
 export interface CalendarSelection {

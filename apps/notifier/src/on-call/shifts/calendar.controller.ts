@@ -7,7 +7,7 @@ import { Operation } from '@tocsin/http/server/operation.decorator';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { FastifyReply } from 'fastify';
 import * as z from 'zod';
-import { CALENDAR_LINK_PATH } from '../links/action-links';
+import { CALENDAR_LINK_PATH } from '../actions/action-links';
 import { CalendarService } from './calendar.service';
 
 const CALENDAR_TYPE = 'text/calendar; charset=utf-8';

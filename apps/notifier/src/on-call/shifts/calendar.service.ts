@@ -3,7 +3,7 @@ import { Clock } from '@tocsin/common/time/clock';
 import { runInSlices } from '@tocsin/common/time/slices';
 import { ProblemError } from '@tocsin/http/server/http.errors';
 import { ActiveOnCall } from '../active-on-call';
-import { LinkKeyService } from '../links/link-key.store';
+import { LinkKeyService } from '../actions/link-key.store';
 import { describeUnknownName } from '../unknown-name';
 import { type CalendarShift, formatCalendar } from './calendar';
 import { type CalendarSelection, createCalendarLink, isCalendarSigned } from './calendar-link';

@@ -9,7 +9,7 @@ import { describeRequester } from '@tocsin/http/requests/requester';
 import { Caller, Requires } from '@tocsin/http/server/access/access.decorator';
 import type { Identity } from '@tocsin/http/server/access/identity';
 import { badRequest } from '@tocsin/http/server/http.errors';
-import { sendJsonPieces } from '@tocsin/http/server/json-slices.sender';
+import { sendJsonPieces } from '@tocsin/http/server/json-slices';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { FastifyReply } from 'fastify';

@@ -1,7 +1,7 @@
 import { formatLabelSet } from '@tocsin/labels/label-set';
 import { type Kind, opensIncidents, settings } from '../../receivers/integration-kinds';
 import { createSampleAlert, createSampleNotification } from '../../receivers/templates/examples';
-import type { Integration, Notification } from '../../storage/notifications/integration';
+import type { Integration, Notification } from '../../receivers/integration';
 import type { ShiftMessage } from './shift-texts';
 
 /** Webhooks can recognize the messages by these alert names, so they must not change. */

@@ -1,5 +1,5 @@
 import { encodeJson } from '@tocsin/go/encoding/json';
-import type { DeliveryOutcome } from '../../storage/notifications/delivery';
+import type { DeliveryOutcome } from '../delivery';
 import { getStringProperty, parseJsonObject, RETRY_429, toDeliveryOutcome } from './http-outcome';
 import { JSON_HEADERS } from './http.sender';
 import { DELIVERED, type HttpAttempt, retryable } from './sender';

@@ -10,7 +10,7 @@ import {
   retryAfter,
   statusText,
 } from '@tocsin/http/client/http-result';
-import type { DeliveryOutcome } from '../../storage/notifications/delivery';
+import type { DeliveryOutcome } from '../delivery';
 import type { FailureReason } from '../../storage/notifications/failure-reason';
 import { DELIVERED, rejected } from './sender';
 

@@ -3,12 +3,12 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { egressPolicy } from '@tocsin/http/client/egress.client';
+import { egressPolicy } from '@tocsin/http/client/egress';
 import { HttpPeer, type ReceivedRequest } from '@tocsin/http/testing/http-peer';
 import { Webhook } from 'standardwebhooks';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { DeliveryOutcome } from '../../storage/notifications/delivery';
-import { aNotification, aNotifiedAlert } from '../../storage/notifications/integration.contract';
+import type { DeliveryOutcome } from '../delivery';
+import { aNotification, aNotifiedAlert } from '../integration.contract';
 import { builtIntegration, builtWithSender, configOf } from '../testing/built-integration';
 import { type IntegrationContext, rejected } from './sender';
 

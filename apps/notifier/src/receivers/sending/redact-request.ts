@@ -2,7 +2,7 @@ import { StringDecoder } from 'node:string_decoder';
 import type { WebhookRequest } from '@tocsin/api/receivers';
 import { isSecretName } from '@tocsin/config/secret';
 import { decodePercent, redact } from '@tocsin/http/client/redact';
-import type { Notification } from '../../storage/notifications/integration';
+import type { Notification } from '../integration';
 import type { RequestBody } from './sender';
 
 /** How much of a body is kept. That is enough for about a hundred ordinary alerts. */

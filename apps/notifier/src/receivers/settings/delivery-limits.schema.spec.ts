@@ -1,7 +1,7 @@
 import { decodeDocument } from '@tocsin/config/decode';
 import { parseYaml } from '@tocsin/config/parse-yaml';
 import { describe, expect, it } from 'vitest';
-import type { DeliverySettings } from '../../storage/notifications/delivery';
+import type { DeliverySettings } from '../delivery';
 import { deliveryField, deliveryLimits } from './delivery-limits.schema';
 
 function decode(text: string) {

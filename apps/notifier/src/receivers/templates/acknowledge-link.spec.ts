@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { aNotification } from '../../storage/notifications/integration.contract';
+import { aNotification } from '../integration.contract';
 import { getBuiltInTemplates } from './go-templates';
 import { NotificationFacts } from './notification-facts';
 

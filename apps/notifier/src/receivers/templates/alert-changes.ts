@@ -1,5 +1,5 @@
 import { labelHash } from '@tocsin/labels/label-hash';
-import type { Notification } from '../../storage/notifications/integration';
+import type { Notification } from '../integration';
 import { isNotifiedAsFiring, type NotifiedAlert } from '../../storage/notifications/notification-record';
 
 /**

@@ -2,7 +2,7 @@ import { toEpochNs, type Instant, instantFromMs, isZeroTime } from '@tocsin/go/t
 import { LOCAL } from '@tocsin/go/time/zone';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import type { Labels } from '@tocsin/labels/label-set';
-import type { Notification } from '../../storage/notifications/integration';
+import type { Notification } from '../integration';
 import {
   isNotifiedAsFiring,
   isNotifiedAsUnknown,

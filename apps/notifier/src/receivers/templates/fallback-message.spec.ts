@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { aNotification, aNotifiedAlert } from '../../storage/notifications/integration.contract';
+import { aNotification, aNotifiedAlert } from '../integration.contract';
 import { buildFallbackMessage, buildSubject } from './fallback-message';
 import { NotificationFacts } from './notification-facts';
 

@@ -1,7 +1,7 @@
 import { measureCpuMs } from '@tocsin/common/testing/cpu-time';
 import { describe, expect, it } from 'vitest';
-import type { Notification } from '../../storage/notifications/integration';
-import { aNotification, aNotifiedAlert } from '../../storage/notifications/integration.contract';
+import type { Notification } from '../integration';
+import { aNotification, aNotifiedAlert } from '../integration.contract';
 import { GoTemplates } from './go-templates';
 import { NotificationFacts } from './notification-facts';
 import type { Rendered } from './templates';

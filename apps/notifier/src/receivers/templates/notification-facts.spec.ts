@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { aNotification, aNotifiedAlert } from '../../storage/notifications/integration.contract';
+import { aNotification, aNotifiedAlert } from '../integration.contract';
 import { GoTemplates } from './go-templates';
 import { NotificationFacts, describeSuppressionNote } from './notification-facts';
 

@@ -1,7 +1,7 @@
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { type Labels, createLabels, labelValue, NO_LABELS } from '@tocsin/labels/label-set';
 import { hashGroupKey } from '../../routing/route';
-import type { Notification } from '../../storage/notifications/integration';
+import type { Notification } from '../integration';
 import {
   isNotifiedAsFiring,
   isNotifiedAsUnknown,

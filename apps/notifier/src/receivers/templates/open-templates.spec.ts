@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { readConfig } from '../../config/config.loader';
-import { aNotification } from '../../storage/notifications/integration.contract';
+import { aNotification } from '../integration.contract';
 import { LAYOUTS } from './handlebars/hbs-layouts';
 import { NotificationFacts } from './notification-facts';
 import { withHandlebars } from './open-templates.loader';

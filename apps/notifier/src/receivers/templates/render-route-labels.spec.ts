@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { aNotification } from '../../storage/notifications/integration.contract';
+import { aNotification } from '../integration.contract';
 import { GoTemplates } from './go-templates';
 import { NotificationFacts } from './notification-facts';
 import { haveTemplates, renderRouteLabels } from './render-route-labels';

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { aNotification, aNotifiedAlert } from '../../storage/notifications/integration.contract';
+import { aNotification, aNotifiedAlert } from '../integration.contract';
 import { NotificationFacts } from './notification-facts';
 import { type Rendering, renderMessage, type RenderResult } from './rendering';
 import type { Templates } from './templates';

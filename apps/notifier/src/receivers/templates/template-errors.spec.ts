@@ -1,6 +1,6 @@
 // cspell:ignore comon Uper Upperr
 import { describe, expect, it } from 'vitest';
-import { aNotification } from '../../storage/notifications/integration.contract';
+import { aNotification } from '../integration.contract';
 import { GoTemplates } from './go-templates';
 import { HbsTemplates } from './handlebars/hbs-templates';
 import { NotificationFacts } from './notification-facts';

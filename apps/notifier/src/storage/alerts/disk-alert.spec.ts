@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { nullLog } from '@tocsin/common/log/log';
 import { useProgram } from '@tocsin/common/testing/child-program';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import { DiskStore } from '@tocsin/state/disk/disk-store.client';
+import { DiskStore } from '@tocsin/state/disk/disk-store';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
 import { FaultyDisk } from '@tocsin/state/testing/faulty-disk';
@@ -48,7 +48,7 @@ describe('DiskAlertStore', () => {
   const start = useProgram(`
     import { writeSync } from 'node:fs';
     import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
-    import { DiskStore } from '@tocsin/state/disk/disk-store.client';
+    import { DiskStore } from '@tocsin/state/disk/disk-store';
     import { machineClock as clock } from '@tocsin/common/time/clock';
     import { DiskAlertStore } from './apps/notifier/src/storage/alerts/disk-alert.store';
     import { anAlert } from './apps/notifier/src/app/testing/an-alert';

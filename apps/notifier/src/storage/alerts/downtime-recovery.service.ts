@@ -7,7 +7,7 @@ import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duratio
 import { MAX_AHEAD_MS, type TimeAhead, isImplausiblyInFuture } from '@tocsin/common/time/set-back';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { Platform } from '@tocsin/state/instance/platform';
-import { StateConnection } from '../cluster/state-connection';
+import { StateConnection } from '../connection/state-connection';
 import { correctRows } from '../shared-rows/change-rows.service';
 import { RowTables } from '../shared-rows/row-tables';
 import { AlertStore, type AlertWrite, type StoredAlert } from './alert-store';

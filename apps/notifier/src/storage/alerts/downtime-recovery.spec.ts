@@ -6,7 +6,7 @@ import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import type { Platform } from '@tocsin/state/instance/platform';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { anAlert } from '../../app/testing/an-alert';
-import type { StateConnection } from '../cluster/state-connection';
+import type { StateConnection } from '../connection/state-connection';
 import type { RowTables } from '../shared-rows/row-tables';
 import { DowntimeRecoveryService } from './downtime-recovery.service';
 import { FakeAlertStore } from './fake-alert-store';

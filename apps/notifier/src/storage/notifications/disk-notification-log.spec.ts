@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import { DiskStore } from '@tocsin/state/disk/disk-store.client';
+import { DiskStore } from '@tocsin/state/disk/disk-store';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
 import { FaultyDisk } from '@tocsin/state/testing/faulty-disk';

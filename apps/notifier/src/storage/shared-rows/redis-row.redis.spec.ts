@@ -3,7 +3,7 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
 import { useRedis } from '@tocsin/state/testing/redis-fixture';
 import { afterEach, describe, expect, it } from 'vitest';
-import { openRows } from '../../app/storage-modes/state-ports';
+import { openRows } from '../../cluster/ports/state-ports';
 import { anAcknowledgement } from '../../on-call/testing/an-acknowledgement';
 import type { SilenceStore, SilenceWrite } from '../../suppression/silences/silence-store';
 import { aSilence } from '../../suppression/silences/testing/a-silence';

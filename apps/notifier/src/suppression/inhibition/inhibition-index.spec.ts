@@ -8,7 +8,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { anAlertWith } from '../../app/testing/an-alert';
 import type { AlertChange, StoredAlert } from '../../storage/alerts/alert-store';
-import type { Inhibitor } from '../../storage/notifications/suppression';
+import type { Inhibitor } from '../suppression';
 import type { InhibitRule } from './inhibit-rule.schema';
 import { InhibitionIndex } from './inhibition-index';
 

@@ -4,7 +4,7 @@ import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { matchesLabels } from '@tocsin/labels/matchers/matcher';
 import { MatcherLookup } from '@tocsin/labels/matchers/matcher-lookup';
 import type { AlertChange, StoredAlert } from '../../storage/alerts/alert-store';
-import type { Inhibitor, LabelledAlert } from '../../storage/notifications/suppression';
+import type { Inhibitor, LabelledAlert } from '../suppression';
 import type { InhibitRule } from './inhibit-rule.schema';
 
 /** Builds the inhibition index for these alerts, or returns null if there are no rules. */

@@ -4,7 +4,7 @@ import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { describe, expect, it, vi } from 'vitest';
 import { anAlert } from '../../app/testing/an-alert';
 import type { AlertChange, AlertStore, StoredAlert } from '../../storage/alerts/alert-store';
-import type { LabelledAlert, SuppressedBy } from '../../storage/notifications/suppression';
+import type { LabelledAlert, SuppressedBy } from '../suppression';
 import { LastMatchesService } from './last-matches.service';
 import { DiskLastMatches } from './last-matches.store';
 import type { SilenceLookup } from './silence-lookup';

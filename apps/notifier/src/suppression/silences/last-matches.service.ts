@@ -5,7 +5,7 @@ import { Clock, type Timer } from '@tocsin/common/time/clock';
 import { runInSlices, type Sliced } from '@tocsin/common/time/slices';
 import { isResolved } from '@tocsin/labels/alert';
 import { type AlertChange, AlertStore, type StoredAlert } from '../../storage/alerts/alert-store';
-import type { SuppressedBy } from '../../storage/notifications/suppression';
+import type { SuppressedBy } from '../suppression';
 import { SilenceLookup } from './silence-lookup';
 import { type SilenceChange, SilenceStore } from './silence-store';
 

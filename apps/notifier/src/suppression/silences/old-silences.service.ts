@@ -4,7 +4,7 @@ import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
-import { isHead } from './series';
+import { isHead } from './recurring';
 import { SilenceStore } from './silence-store';
 import { SilencesOptions } from './silences-options';
 import { SilencesMetrics } from './silences.metrics';

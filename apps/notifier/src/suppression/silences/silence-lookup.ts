@@ -1,5 +1,5 @@
 import type { Labels } from '@tocsin/labels/label-set';
-import type { LabelledAlert } from '../../storage/notifications/suppression';
+import type { LabelledAlert } from '../suppression';
 import { findLongestSilence, hasSameMatchers, getSilenceState, type StoredSilence } from './silence';
 import { type IndexedSet, matchesSet, SilenceIndex } from './silence-index';
 import type { SilenceChange } from './silence-store';

@@ -11,7 +11,7 @@ import { DiskLastMatches, RedisLastMatches } from './last-matches.store';
 import { LiveSilenceLookup } from './live-silence-lookup.service';
 import { OldSilencesService } from './old-silences.service';
 import { ResolvedSilencesService } from './resolved-silences.service';
-import { SeriesService } from './series.service';
+import { SeriesService } from './recurring.service';
 import { SilenceLookup } from './silence-lookup';
 import { SilenceMatchesController } from './silence-matches.controller';
 import { SilenceReportService } from './silence-report.service';

@@ -6,8 +6,8 @@ import { GO_ZERO_TIME_MS } from '@tocsin/go/time/rfc3339';
 import { getLabelNameMode } from '../../routing/matchers.schema';
 import { retryConflicts } from '../../storage/shared-rows/change-rows.service';
 import { expireSilence, planSilence, type SilenceDraft, type SilencePlan, toRetryUpdate } from './change-silence';
-import { isHead, planFirstHandoff, type SeriesPlan, toNewRow, toSeriesEdit, validateSchedule } from './series';
-import { SeriesService } from './series.service';
+import { isHead, planFirstHandoff, type SeriesPlan, toNewRow, toSeriesEdit, validateSchedule } from './recurring';
+import { SeriesService } from './recurring.service';
 import {
   getSilenceState,
   hasMatchers,

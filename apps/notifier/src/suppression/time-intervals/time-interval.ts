@@ -2,7 +2,7 @@ import { toLocalMs } from '@tocsin/common/time/local-time';
 import { DAY_MS, MINUTE_MS } from '@tocsin/common/time/units';
 import { loadZone, UTC, type Zone } from '@tocsin/go/time/zone';
 import type { Route } from '../../routing/route';
-import type { TimeMute } from '../../storage/notifications/suppression';
+import type { TimeMute } from '../suppression';
 
 /** A range of integers that includes both ends. */
 export interface Range {

@@ -12,7 +12,7 @@ import {
 import { appendTo, unique } from '@tocsin/common/collections';
 import { ascending } from '@tocsin/common/order';
 import { HOUR_MS, MINUTE_MS } from '@tocsin/common/time/units';
-import type { Period } from '../../graph/chart-data';
+import type { Period } from '../../features/graph/chart-data';
 import type { FiringPeriod } from './firing-periods';
 
 /** The input for an alert's timeline chart. Times are in epoch ms. */

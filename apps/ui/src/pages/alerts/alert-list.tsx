@@ -3,7 +3,7 @@ import { useVirtualizer } from '@tanstack/react-virtual';
 import type { Alert } from '@tocsin/api/live-events';
 import { ascending, descending } from '@tocsin/common/order';
 import { type KeyboardEvent, useEffect, useMemo, useRef } from 'react';
-import { useSettings } from '../../browser/local-storage.client';
+import { useSettings } from '../../browser/local-storage';
 import { useKeys } from '../../browser/use-keys';
 import type { RowTexts } from '../../components/row-text';
 import { getLabel, rankByUrgency } from '../../live/alert-properties';

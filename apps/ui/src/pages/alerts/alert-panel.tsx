@@ -11,28 +11,28 @@ import { useIsSmall } from '../../browser/use-width';
 import { CopyTextButton } from '../../components/copy-text-button';
 import { ErrorBoundary } from '../../components/error-boundary';
 import { ChevronIcon, CloseIcon, DotsIcon } from '../../components/icons';
-import { LabelList } from '../../filter/label-list';
+import { LabelList } from '../../features/filter/label-list';
 import { isInternalUrl, LinkedText, toSafeUrl } from '../../components/links';
 import { usePageTitle } from '../../components/page-layout';
 import { RowTexts } from '../../components/row-text';
 import { Loading, NotLoaded } from '../../components/states';
-import { DeliveryExplanations, useCurrentExplanation, useExplanation } from '../../explain/explain-alert';
-import { RouteTree } from '../../explain/route-tree';
-import type { FilterTerm } from '../../filter/term';
-import { LazyConditionGraph } from '../../graph/lazy-condition-graph';
-import { proposeSilenceForAlert, type SilenceProposal } from '../../silencing/silence-proposal';
+import { DeliveryExplanations, useCurrentExplanation, useExplanation } from '../../features/explain/explain-alert';
+import { RouteTree } from '../../features/explain/route-tree';
+import type { FilterTerm } from '../../features/filter/term';
+import { LazyConditionGraph } from '../../features/graph/lazy-condition-graph';
+import { proposeSilenceForAlert, type SilenceProposal } from '../../features/silences/silence-proposal';
 import { formatShortDuration } from '../../time/format-time';
 import { ClockTime } from '../../time/times';
 import { useLive } from '../../live/use-live';
-import { useStoryEvents } from '../../timeline/use-timeline';
+import { useStoryEvents } from '../../features/timeline/use-timeline';
 import { AlertDetails } from './alert-details';
 import classes from './alert-panel.module.css';
 import { type FiringPeriod, listSilencesDuring } from './firing-periods';
-import { isFromCurrentServer, useAlertingRule } from './alerting-rule.client';
+import { isFromCurrentServer, useAlertingRule } from './alerting-rule';
 import { type ShownAlert, useAlertEnd, useEndedAlert, useFiringPeriods } from './use-alert-history';
 
 const AlertChart = lazy(async () => ({ default: (await import('./alert-chart-view')).AlertChart }));
-const AlertStory = lazy(() => import('../../timeline/alert-story'));
+const AlertStory = lazy(() => import('../../features/timeline/alert-story'));
 
 const NOTIFICATIONS = 'notifications';
 

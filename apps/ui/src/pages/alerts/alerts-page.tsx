@@ -7,27 +7,27 @@ import { formatCount } from '@tocsin/common/format-count';
 import { readAlertName } from '@tocsin/labels/label-set';
 import { lazy, useMemo, useRef, useState } from 'react';
 import { useAccess } from '../../access/use-access';
-import { openAcknowledgeDialog } from '../../acknowledging/acknowledging';
+import { openAcknowledgeDialog } from '../../features/acknowledgements/acknowledging';
 import { param, withParams } from '../../browser/address';
 import { closeOverlay, openOverlay, replaceParams, useAddress } from '../../browser/use-address';
 import { useKeys } from '../../browser/use-keys';
 import { useIsSmall } from '../../browser/use-width';
 import { PageTitle } from '../../components/page-layout';
 import { EmptyState, LoadError, Loading } from '../../components/states';
-import { FilterBar } from '../../filter/filter-bar';
-import { withFilterParams } from '../../filter/filter-params';
-import { formatTerm, isOnReceiver, listHistoryMatchers, type FilterTerm } from '../../filter/term';
-import { useFilter } from '../../filter/use-filter';
-import { HistoryList } from '../../history/history-list';
+import { FilterBar } from '../../features/filter/filter-bar';
+import { withFilterParams } from '../../features/filter/filter-params';
+import { formatTerm, isOnReceiver, listHistoryMatchers, type FilterTerm } from '../../features/filter/term';
+import { useFilter } from '../../features/filter/use-filter';
+import { HistoryList } from '../../features/history/history-list';
 import { commonLabels } from '../../live/alert-properties';
 import { live, setPaused, useIsPaused, useLive, useShownState } from '../../live/use-live';
-import { SilenceDialog } from '../../silencing/silence-dialog';
+import { SilenceDialog } from '../../features/silences/silence-dialog';
 import {
   proposeSilenceForAlert,
   proposeSilenceForFilter,
   proposeSilenceForGroup,
   type SilenceProposal,
-} from '../../silencing/silence-proposal';
+} from '../../features/silences/silence-proposal';
 import { AlertColumns, AlertList, focusAlert, getFocusedRow, type AlertListSharedProps } from './alert-list';
 import { AlertPanel, scrollToNotifications } from './alert-panel';
 import classes from './alerts-page.module.css';

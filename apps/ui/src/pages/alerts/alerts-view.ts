@@ -1,5 +1,5 @@
 import { choiceParam, param, type Params } from '../../browser/address';
-import { type AddressFilter, parseFilterParams } from '../../filter/filter-params';
+import { type AddressFilter, parseFilterParams } from '../../features/filter/filter-params';
 
 /** How the list divides alerts into sections. */
 export type Grouping =

@@ -1,5 +1,5 @@
 import { formatAlertingSection } from '@tocsin/api/prometheus-setup';
-import { MODE } from '../../browser/mode.client';
+import { MODE } from '../../browser/mode';
 import { Card } from '../../components/card';
 import { CopyTextButton } from '../../components/copy-text-button';
 import classes from './quiet-screen.module.css';

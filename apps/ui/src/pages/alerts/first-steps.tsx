@@ -1,6 +1,6 @@
 import { Button } from '@mantine/core';
 import { useMutation } from '@tanstack/react-query';
-import { request, requestChange } from '../../api/request.client';
+import { request, requestChange } from '../../api/request';
 import { navigate } from '../../browser/use-address';
 import { Card, Item, Row, Rows } from '../../components/card';
 import { BellIcon, EyeIcon, SendIcon } from '../../components/icons';

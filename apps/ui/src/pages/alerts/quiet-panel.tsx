@@ -4,7 +4,7 @@ import type { ReceiverTest, Schedule, Schedules } from '@tocsin/api/receivers';
 import type { Silence } from '@tocsin/api/silences';
 import { ascending } from '@tocsin/common/order';
 import { useAccess } from '../../access/use-access';
-import { request, useApi } from '../../api/request.client';
+import { request, useApi } from '../../api/request';
 import { formatAddress } from '../../browser/address';
 import { Item, LimitedList, Row, Rows } from '../../components/card';
 import { PagerIcon, SuppressedIcon, SwapIcon } from '../../components/icons';

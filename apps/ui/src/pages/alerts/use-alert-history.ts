@@ -1,10 +1,10 @@
 import { useQuery } from '@tanstack/react-query';
 import type { Alert } from '@tocsin/api/live-events';
 import { type EndedAlert, isInferredEnd, type ReceivedDetail, type TimelinePage } from '@tocsin/api/timeline';
-import { request } from '../../api/request.client';
-import { useExplanation } from '../../explain/explain-alert';
+import { request } from '../../api/request';
+import { useExplanation } from '../../features/explain/explain-alert';
 import { getNoDataReason } from '../../live/alert-properties';
-import { useNewestEvents } from '../../timeline/use-timeline';
+import { useNewestEvents } from '../../features/timeline/use-timeline';
 import { listFiringPeriods, type ReceivedEvent, type SilenceEvent } from './firing-periods';
 
 const RETRY_MS = 3_000;

@@ -1,11 +1,11 @@
 import type { ShadowDifference } from '@tocsin/api/shadow';
-import { LabelList } from '../../filter/label-list';
+import { LabelList } from '../../features/filter/label-list';
 import { Fact } from '../../components/page-layout';
 import { Folded, Panel, PanelSection } from '../../components/screen';
 import { capitalize } from '../../components/texts';
 import { Badge } from '../../components/tones';
 import { ClockTime } from '../../time/times';
-import { Timeline } from '../../timeline/timeline';
+import { Timeline } from '../../features/timeline/timeline';
 import { describePlace, getDifferenceTitle, parseSide } from './comparison-texts';
 import classes from './comparison.module.css';
 

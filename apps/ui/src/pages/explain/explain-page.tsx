@@ -5,13 +5,13 @@ import { hasEntries } from '@tocsin/common/records';
 import { readAlertName, type Labels } from '@tocsin/labels/label-set';
 import { useMemo } from 'react';
 import { Card, Cell, Item, LimitedList, Row } from '../../components/card';
-import { LabelList } from '../../filter/label-list';
+import { LabelList } from '../../features/filter/label-list';
 import { RowTexts, withName } from '../../components/row-text';
 import { Panel, Screen } from '../../components/screen';
 import { NotLoaded } from '../../components/states';
-import { DeliveryExplanations, useExplanation } from '../../explain/explain-alert';
-import { FilterBar } from '../../filter/filter-bar';
-import { formatFilterAddress } from '../../filter/filter-params';
+import { DeliveryExplanations, useExplanation } from '../../features/explain/explain-alert';
+import { FilterBar } from '../../features/filter/filter-bar';
+import { formatFilterAddress } from '../../features/filter/filter-params';
 import {
   createAlertFilter,
   createEqualityTerm,
@@ -19,13 +19,13 @@ import {
   isSearch,
   toExplainLabels,
   type FilterTerm,
-} from '../../filter/term';
-import { useFilter } from '../../filter/use-filter';
+} from '../../features/filter/term';
+import { useFilter } from '../../features/filter/use-filter';
 import { getDisplaySeverity } from '../../live/alert-properties';
 import { useShownState } from '../../live/use-live';
-import { buildRouteNodes } from '../../routing/route-nodes';
-import { RoutePicture } from '../../routing/route-picture';
-import { useRoutes } from '../../routing/routes.client';
+import { buildRouteNodes } from '../../features/routing/route-nodes';
+import { RoutePicture } from '../../features/routing/route-picture';
+import { useRoutes } from '../../features/routing/routes';
 import { useNow } from '../../time/times';
 import classes from './explain-page.module.css';
 

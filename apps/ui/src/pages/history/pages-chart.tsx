@@ -3,7 +3,7 @@ import { countIf } from '@tocsin/common/collections';
 import { formatCount } from '@tocsin/common/format-count';
 import { HOUR_MS } from '@tocsin/common/time/units';
 import { Fragment } from 'react';
-import { useSettings } from '../../browser/local-storage.client';
+import { useSettings } from '../../browser/local-storage';
 import { getPersonColor, Person, usePeople } from '../../components/person';
 import type { TimeSpan } from '../../time/days';
 import { formatClockTime } from '../../time/format-time';

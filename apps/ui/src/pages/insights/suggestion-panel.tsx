@@ -3,7 +3,7 @@ import type { EscalationDay, Insights, Suggestion } from '@tocsin/api/report';
 import { formatCount } from '@tocsin/common/format-count';
 import { type CSSProperties, useState } from 'react';
 import { formatAddress } from '../../browser/address';
-import { useSettings } from '../../browser/local-storage.client';
+import { useSettings } from '../../browser/local-storage';
 import { useIsWide } from '../../browser/use-width';
 import { Card, Item, Row, Rows } from '../../components/card';
 import { CopyTextButton } from '../../components/copy-text-button';

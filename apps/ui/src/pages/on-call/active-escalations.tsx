@@ -1,13 +1,13 @@
 import type { Escalations } from '@tocsin/api/receivers';
 import { readAlertName } from '@tocsin/labels/label-set';
 import { useMemo } from 'react';
-import { useApi } from '../../api/request.client';
+import { useApi } from '../../api/request';
 import { formatAlertAddress } from '../../browser/address';
 import { Card, Item, LimitedList, Row } from '../../components/card';
 import { AcknowledgeIcon, PagerIcon } from '../../components/icons';
 import { NotLoaded } from '../../components/states';
 import { Mark } from '../../components/tones';
-import { formatFilterAddress } from '../../filter/filter-params';
+import { formatFilterAddress } from '../../features/filter/filter-params';
 import { useLive } from '../../live/use-live';
 import { ClockTime } from '../../time/times';
 import { type ActiveEscalation, listActiveEscalations } from './on-call';

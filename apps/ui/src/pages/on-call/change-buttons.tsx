@@ -3,7 +3,7 @@ import { useInputState } from '@mantine/hooks';
 import { ascending } from '@tocsin/common/order';
 import { DAY_MS } from '@tocsin/common/time/units';
 import { useState } from 'react';
-import { rememberUserName, useSettings, useUserName } from '../../browser/local-storage.client';
+import { rememberUserName, useSettings, useUserName } from '../../browser/local-storage';
 import { Dialog } from '../../components/dialog';
 import { usePeople } from '../../components/person';
 import { formatDateTimeInput, parseDateTimeInput } from '../../time/format-time';

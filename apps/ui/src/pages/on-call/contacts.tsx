@@ -1,8 +1,8 @@
-import { useSettings } from '../../browser/local-storage.client';
+import { useSettings } from '../../browser/local-storage';
 import { Card, Cell, Item, LimitedList, Row } from '../../components/card';
 import { Avatar } from '../../components/person';
-import { ContactStatuses, formatReceiverAddress } from '../../receivers/receiver-parts';
-import { isFailing, type ReceiverStatus } from '../../receivers/receiver-status';
+import { ContactStatuses, formatReceiverAddress } from '../../features/receivers/receiver-parts';
+import { isFailing, type ReceiverStatus } from '../../features/receivers/receiver-status';
 import { formatDayAndTime } from '../../time/days';
 import { useNow } from '../../time/times';
 import type { ShiftsBySchedule } from './on-call';

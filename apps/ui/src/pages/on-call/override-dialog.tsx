@@ -1,8 +1,8 @@
 import { Button, TextInput } from '@mantine/core';
 import { useInputState } from '@mantine/hooks';
 import type { ReactNode, SyntheticEvent } from 'react';
-import { getErrorMessage } from '../../api/request.client';
-import { rememberUserName, useSettings, useUserName } from '../../browser/local-storage.client';
+import { getErrorMessage } from '../../api/request';
+import { rememberUserName, useSettings, useUserName } from '../../browser/local-storage';
 import { Dialog, useSending } from '../../components/dialog';
 import { usePeople } from '../../components/person';
 import { ErrorText } from '../../components/states';
@@ -13,7 +13,7 @@ import { useNow } from '../../time/times';
 import type { Shift } from './on-call';
 import classes from './override-dialog.module.css';
 import { applyPlannedShifts, type OverrideDraft, type PlannedShift } from './overrides';
-import { useOverrideChanges, useOverridePreview } from './overrides.client';
+import { useOverrideChanges, useOverridePreview } from './overrides.api';
 import { toShiftSpan } from './shift-spans';
 
 /** What both the take-over and the swap dialog get. */

@@ -3,8 +3,8 @@ import { useMutation } from '@tanstack/react-query';
 import type { Override } from '@tocsin/api/overrides';
 import { ascending } from '@tocsin/common/order';
 import { useAccess } from '../../access/use-access';
-import { getErrorMessage } from '../../api/request.client';
-import { useSettings, useUserName } from '../../browser/local-storage.client';
+import { getErrorMessage } from '../../api/request';
+import { useSettings, useUserName } from '../../browser/local-storage';
 import { Item, LimitedList, Row } from '../../components/card';
 import { Avatar } from '../../components/person';
 import { PanelSection } from '../../components/screen';
@@ -12,7 +12,7 @@ import { showFailure } from '../../components/toast';
 import { StatusText } from '../../components/tones';
 import { useNow } from '../../time/times';
 import { formatShiftPeriod } from './on-call';
-import { useOverrideChanges, useOverrides } from './overrides.client';
+import { useOverrideChanges, useOverrides } from './overrides.api';
 
 /** Lists the live overrides, earliest first, or renders nothing if there are none. */
 export function OverrideList() {

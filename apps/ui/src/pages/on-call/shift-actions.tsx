@@ -1,7 +1,7 @@
 import { Button } from '@mantine/core';
 import { createContext, type ReactNode, use, useState } from 'react';
 import { useAccess } from '../../access/use-access';
-import { useUserName } from '../../browser/local-storage.client';
+import { useUserName } from '../../browser/local-storage';
 import { isShiftOf, type Shift, type ShiftsBySchedule } from './on-call';
 import { SwapDialog } from './swap-dialog';
 import { TakeOverDialog } from './take-over-dialog';

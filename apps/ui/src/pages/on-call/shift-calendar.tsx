@@ -1,6 +1,6 @@
 import { NativeSelect, SegmentedControl } from '@mantine/core';
 import { useInputState } from '@mantine/hooks';
-import { useSettings, useUserName } from '../../browser/local-storage.client';
+import { useSettings, useUserName } from '../../browser/local-storage';
 import { useIsPhone } from '../../browser/use-width';
 import { Card } from '../../components/card';
 import { getPersonColor, usePeople } from '../../components/person';

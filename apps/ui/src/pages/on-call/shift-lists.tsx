@@ -1,13 +1,13 @@
 import type { Receiver } from '@tocsin/api/receivers';
 import { ascending } from '@tocsin/common/order';
 import type { ReactNode } from 'react';
-import { useSettings, useUserName } from '../../browser/local-storage.client';
+import { useSettings, useUserName } from '../../browser/local-storage';
 import { Item, LimitedList, Row, Rows } from '../../components/card';
 import { OnCallAvatar } from '../../components/person';
 import { Folded, PanelSection } from '../../components/screen';
 import { capitalize } from '../../components/texts';
 import { Mark, StatusText } from '../../components/tones';
-import { formatReceiverAddress } from '../../receivers/receiver-parts';
+import { formatReceiverAddress } from '../../features/receivers/receiver-parts';
 import { formatShortDuration } from '../../time/format-time';
 import { useNow } from '../../time/times';
 import { describeHandoff, formatShiftPeriod, isShiftOf, type Shift, type ShiftsBySchedule } from './on-call';

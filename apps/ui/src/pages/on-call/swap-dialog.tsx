@@ -1,7 +1,7 @@
 import { NativeSelect, SegmentedControl } from '@mantine/core';
 import { useInputState } from '@mantine/hooks';
 import { useState } from 'react';
-import { useSettings } from '../../browser/local-storage.client';
+import { useSettings } from '../../browser/local-storage';
 import { Avatar, usePeople } from '../../components/person';
 import { toOptions } from '../../components/texts';
 import { formatDateTimeInput, parseDateTimeInput } from '../../time/format-time';

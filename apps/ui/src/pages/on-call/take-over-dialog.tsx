@@ -1,7 +1,7 @@
 import { NativeSelect, SegmentedControl } from '@mantine/core';
 import { useInputState } from '@mantine/hooks';
 import { useState } from 'react';
-import { useSettings, useUserName } from '../../browser/local-storage.client';
+import { useSettings, useUserName } from '../../browser/local-storage';
 import { useOwnPerson, usePeople } from '../../components/person';
 import { formatDayAndTime } from '../../time/days';
 import { formatDateTimeInput, parseDateTimeInput } from '../../time/format-time';

@@ -7,7 +7,7 @@ import { tags } from '@lezer/highlight';
 import { Button } from '@mantine/core';
 import { PromQLExtension } from '@prometheus-io/codemirror-promql';
 import { useEffect, useEffectEvent, useRef, useState } from 'react';
-import { apiUrl } from '../../api/request.client';
+import { apiUrl } from '../../api/request';
 import classes from './query.module.css';
 
 interface Props {

@@ -8,20 +8,20 @@ import { formatLabelSet } from '@tocsin/labels/label-set';
 import { type ReactNode, useMemo } from 'react';
 import { pushParams, useParam } from '../../browser/use-address';
 import { Card, Cell, LimitedList, Row } from '../../components/card';
-import { SeriesLabels } from '../../filter/label-list';
+import { SeriesLabels } from '../../features/filter/label-list';
 import { NoEvaluator } from '../../components/no-evaluator';
 import { Screen } from '../../components/screen';
 import { EmptyState, NotLoaded, StaleDataWarning } from '../../components/states';
 import { toOptions } from '../../components/texts';
 import { useRetry } from '../../components/use-retry';
-import { DEFAULT_RANGE, parseRangeMs, RANGES, createTimeRange } from '../../graph/chart-data';
-import { LazyGraph } from '../../graph/lazy-graph';
-import { type MetricsResult, queryAt, queryRange, useLastPushes } from '../../graph/metrics.client';
+import { DEFAULT_RANGE, parseRangeMs, RANGES, createTimeRange } from '../../features/graph/chart-data';
+import { LazyGraph } from '../../features/graph/lazy-graph';
+import { type MetricsResult, queryAt, queryRange, useLastPushes } from '../../features/graph/metrics';
 import { ClockTime, currentMs, useNow } from '../../time/times';
 import { ExpressionEditor } from './expression-editor';
 import { QueryPanel, rememberQuery } from './query-panel';
 import classes from './query.module.css';
-import { explainEmptyResult } from './why-empty.client';
+import { explainEmptyResult } from './why-empty';
 
 const REFRESH_MS = 15_000;
 

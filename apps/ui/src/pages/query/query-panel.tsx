@@ -1,6 +1,6 @@
 import { Kbd } from '@mantine/core';
 import { formatQueryAddress } from '../../browser/address';
-import { addRecent, readRecent } from '../../browser/local-storage.client';
+import { addRecent, readRecent } from '../../browser/local-storage';
 import { Item, Row, Rows } from '../../components/card';
 import { Panel, PanelSection } from '../../components/screen';
 import classes from './query.module.css';

@@ -6,17 +6,17 @@ import { formatCount } from '@tocsin/common/format-count';
 import { joinNonEmpty } from '@tocsin/common/text';
 import { type ReactElement, useMemo, useState } from 'react';
 import { useAccess } from '../../access/use-access';
-import { requestChange } from '../../api/request.client';
+import { requestChange } from '../../api/request';
 import { Card, LimitedList, ProblemRow } from '../../components/card';
 import { useLive } from '../../live/use-live';
-import { describeFallback } from '../../receivers/notification-history';
-import { formatReceiverAddress } from '../../receivers/receiver-parts';
+import { describeFallback } from '../../features/receivers/notification-history';
+import { formatReceiverAddress } from '../../features/receivers/receiver-parts';
 import {
   formatIntegration,
   isUnreachable,
   type ReceiversByName,
   type ReceiverStatus,
-} from '../../receivers/receiver-status';
+} from '../../features/receivers/receiver-status';
 import { ClockTime } from '../../time/times';
 import { RequestDialog } from './request-dialog';
 

@@ -14,8 +14,8 @@ import {
   CHART_HOURS,
   describeCounts,
   sumByHour,
-} from '../../receivers/notification-history';
-import { ContactStatuses, ReceiverIcon } from '../../receivers/receiver-parts';
+} from '../../features/receivers/notification-history';
+import { ContactStatuses, ReceiverIcon } from '../../features/receivers/receiver-parts';
 import {
   describeKinds,
   findLatest,
@@ -24,8 +24,8 @@ import {
   listStepTargets,
   type ReceiversByName,
   type ReceiverStatus,
-} from '../../receivers/receiver-status';
-import { IS_SHADOW } from '../../shadow/shadow.client';
+} from '../../features/receivers/receiver-status';
+import { IS_SHADOW } from '../../features/shadow/shadow';
 import { Age, useClockFormat, useNow } from '../../time/times';
 import type { ReceiverSection } from './receiver-sections';
 import classes from './receivers.module.css';

@@ -9,7 +9,7 @@ import {
 import { extractError, isFailedNotification, isTestNotification, type TimelineEvent } from '@tocsin/api/timeline';
 import type { TextMap } from '@tocsin/go/maps';
 import { useAccess } from '../../access/use-access';
-import { request } from '../../api/request.client';
+import { request } from '../../api/request';
 import { formatAddress } from '../../browser/address';
 import { Cell, Item, Row, Rows } from '../../components/card';
 import { RouteIcon, SendIcon, WarningIcon } from '../../components/icons';
@@ -18,20 +18,20 @@ import { Avatar } from '../../components/person';
 import { ButtonRow, Panel, PanelSection } from '../../components/screen';
 import { NotLoaded } from '../../components/states';
 import { Mark, Note, StatusText } from '../../components/tones';
-import { formatFilterAddress } from '../../filter/filter-params';
-import { clearExpiredPause, describeCounts } from '../../receivers/notification-history';
-import { ContactStatuses, ReceiverIcon } from '../../receivers/receiver-parts';
+import { formatFilterAddress } from '../../features/filter/filter-params';
+import { clearExpiredPause, describeCounts } from '../../features/receivers/notification-history';
+import { ContactStatuses, ReceiverIcon } from '../../features/receivers/receiver-parts';
 import {
   formatIntegration,
   type IntegrationStatus,
   listStepTargets,
   type ReceiversByName,
   type ReceiverStatus,
-} from '../../receivers/receiver-status';
-import { HISTORY_PATH } from '../../receivers/receivers.client';
-import { IS_SHADOW } from '../../shadow/shadow.client';
+} from '../../features/receivers/receiver-status';
+import { HISTORY_PATH } from '../../features/receivers/receivers';
+import { IS_SHADOW } from '../../features/shadow/shadow';
 import { Age, ClockTime, useNow } from '../../time/times';
-import { useTimeline } from '../../timeline/use-timeline';
+import { useTimeline } from '../../features/timeline/use-timeline';
 import classes from './receivers.module.css';
 
 interface Props {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { ReceiverStatus } from '../../receivers/receiver-status';
+import type { ReceiverStatus } from '../../features/receivers/receiver-status';
 import { listReceiverSections } from './receiver-sections';
 
 const receivers = [

@@ -1,5 +1,5 @@
 import { descending } from '@tocsin/common/order';
-import { describeKinds, isFailing, isPaging, type ReceiverStatus } from '../../receivers/receiver-status';
+import { describeKinds, isFailing, isPaging, type ReceiverStatus } from '../../features/receivers/receiver-status';
 
 /** The receivers below one heading of the list. */
 export interface ReceiverSection {

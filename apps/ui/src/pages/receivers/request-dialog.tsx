@@ -1,6 +1,6 @@
 import type { FailedNotificationDetail, WebhookRequest } from '@tocsin/api/receivers';
 import { parseJson } from '@tocsin/common/json';
-import { useApi } from '../../api/request.client';
+import { useApi } from '../../api/request';
 import { CopyTextButton } from '../../components/copy-text-button';
 import { Dialog } from '../../components/dialog';
 import dialog from '../../components/dialog.module.css';

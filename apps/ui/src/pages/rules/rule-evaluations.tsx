@@ -1,5 +1,5 @@
 import type { RuleEvaluation, RuleEvaluations } from '@tocsin/api/rules';
-import { useApi } from '../../api/request.client';
+import { useApi } from '../../api/request';
 import { PanelSection } from '../../components/screen';
 import { useClockFormat } from '../../time/times';
 import { formatSeconds } from './rules';

@@ -9,11 +9,11 @@ import { ChevronIcon, NoDataIcon } from '../../components/icons';
 import type { Selection } from '../../components/list-controls';
 import { compareTexts } from '../../components/texts';
 import { Badge, StatusText } from '../../components/tones';
-import type { Period } from '../../graph/chart-data';
+import type { Period } from '../../features/graph/chart-data';
 import { getDisplaySeverity } from '../../live/alert-properties';
 import { formatShortDuration } from '../../time/format-time';
 import { Age, useNow } from '../../time/times';
-import { HISTORY_MS } from './firing-history.client';
+import { HISTORY_MS } from './firing-history';
 import {
   describeNoData,
   describeThreshold,

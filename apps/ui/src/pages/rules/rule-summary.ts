@@ -4,7 +4,7 @@ import { appendTo } from '@tocsin/common/collections';
 import { formatCount } from '@tocsin/common/format-count';
 import { readAlertName } from '@tocsin/labels/label-set';
 import { findComparison } from '@tocsin/promql/condition';
-import { formatShortNumber, type Period } from '../../graph/chart-data';
+import { formatShortNumber, type Period } from '../../features/graph/chart-data';
 import { getLabel } from '../../live/alert-properties';
 import { formatShortDuration } from '../../time/format-time';
 

@@ -13,11 +13,11 @@ import { EmptyState, MissingRowWarning, NotLoaded, StaleDataWarning } from '../.
 import { formatLargeCount, toOptions } from '../../components/texts';
 import { useLive } from '../../live/use-live';
 import { TimeFromNow } from '../../time/times';
-import { useFiringHistory } from './firing-history.client';
+import { useFiringHistory } from './firing-history';
 import { RuleList } from './rule-list';
 import { RulePanel } from './rule-panel';
 import { filterRules, groupByWarning, type RuleEntry, type RuleWarning, sortings, statusFilters } from './rules';
-import { rulesQuery, rulesRefreshMs } from './rules.client';
+import { rulesQuery, rulesRefreshMs } from './rules.api';
 
 /** With more firing alerts than this, reading a day of `ALERTS` would burden the datasource. */
 const MAX_ALERTS_FOR_HISTORY = 1_000;

@@ -4,7 +4,7 @@ import type { Silence } from '@tocsin/api/silences';
 import { formatCount } from '@tocsin/common/format-count';
 import { HOUR_MS } from '@tocsin/common/time/units';
 import { useState } from 'react';
-import { expireSilence, extendSilence, type UpdateResult, updateSilences } from '../../silencing/silences.client';
+import { expireSilence, extendSilence, type UpdateResult, updateSilences } from '../../features/silences/silences';
 import { formatSilenceMatchers } from './silence-draft';
 import classes from './silence-list.module.css';
 

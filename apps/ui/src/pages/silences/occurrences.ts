@@ -1,7 +1,7 @@
 import { getSeriesKey, hasSchedule, type Silence } from '@tocsin/api/silences';
 import { ProgressCheck } from '@tocsin/common/time/progress';
 import { parseRecurrence, type Recurrence } from '@tocsin/common/time/recurrence';
-import type { Period } from '../../graph/chart-data';
+import type { Period } from '../../features/graph/chart-data';
 import { getSilenceState } from './filter-silences';
 import { formatDay, WHOLE_DAY } from '../../time/days';
 

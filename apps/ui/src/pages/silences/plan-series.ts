@@ -3,7 +3,7 @@ import { omitSchedule, type PostableSilence } from '@tocsin/api/silences';
 import { parseRecurrence } from '@tocsin/common/time/recurrence';
 import { type Result, toFailure } from '@tocsin/go/failure';
 import { toSentence } from '../../components/texts';
-import type { Period } from '../../graph/chart-data';
+import type { Period } from '../../features/graph/chart-data';
 import { Occurrences } from './occurrences';
 import { getLengthMs, type Repeat, toCron, toScheduleAnnotations } from './repeat';
 import { type Draft, toPostableSilence, withoutUntilResolved } from './silence-draft';

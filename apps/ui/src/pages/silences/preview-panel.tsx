@@ -3,7 +3,7 @@ import { REPEAT, REPEAT_LOCATION } from '@tocsin/api/silences';
 import { formatCount } from '@tocsin/common/format-count';
 import { findCronWarning } from '@tocsin/common/time/cron-schedule';
 import { memo } from 'react';
-import { LabelList } from '../../filter/label-list';
+import { LabelList } from '../../features/filter/label-list';
 import { Panel, PanelSection } from '../../components/screen';
 import { toSentence } from '../../components/texts';
 import { Note } from '../../components/tones';

@@ -1,7 +1,7 @@
 import { Button, NativeSelect, SegmentedControl, TextInput } from '@mantine/core';
 import { unique } from '@tocsin/common/collections';
 import { useMemo } from 'react';
-import { useSettings } from '../../browser/local-storage.client';
+import { useSettings } from '../../browser/local-storage';
 import { toOptions } from '../../components/texts';
 import { getTimeZoneName } from '../../time/format-time';
 import { TimeField, TimeInput } from '../../components/time-field';

@@ -26,7 +26,7 @@ import {
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import { proposeMatchers } from '../../access/only';
 import { param, type Params, timeParam } from '../../browser/address';
-import { buildAlternativesRegex, parseAlternatives } from '../../filter/facets';
+import { buildAlternativesRegex, parseAlternatives } from '../../features/filter/facets';
 import { toIsoTime } from '../../time/format-time';
 import { getLengthMs, parseRepeat, type Repeat, toScheduleAnnotations } from './repeat';
 

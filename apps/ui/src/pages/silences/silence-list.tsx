@@ -4,7 +4,7 @@ import { countIf } from '@tocsin/common/collections';
 import { useDeferredValue, useMemo, useState } from 'react';
 import { useAccess } from '../../access/use-access';
 import { formatAddress, param } from '../../browser/address';
-import { useSettings } from '../../browser/local-storage.client';
+import { useSettings } from '../../browser/local-storage';
 import { changeParams, navigate, useAddress } from '../../browser/use-address';
 import { Card, HeadingRow, LimitedRows, Row, Rows } from '../../components/card';
 import { PlusIcon } from '../../components/icons';

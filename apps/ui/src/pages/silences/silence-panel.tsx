@@ -11,7 +11,7 @@ import {
 } from '@tocsin/api/silences';
 import { useMemo, useState } from 'react';
 import { useAccess } from '../../access/use-access';
-import { getErrorMessage } from '../../api/request.client';
+import { getErrorMessage } from '../../api/request';
 import { formatAddress } from '../../browser/address';
 import { CopyTextButton } from '../../components/copy-text-button';
 import { LinkButton } from '../../components/link-button';
@@ -20,7 +20,7 @@ import { Fact } from '../../components/page-layout';
 import { ButtonRow, Facts, Panel, PanelSection } from '../../components/screen';
 import { ErrorText } from '../../components/states';
 import { Badge, Note } from '../../components/tones';
-import { expireSilence, moveSilence } from '../../silencing/silences.client';
+import { expireSilence, moveSilence } from '../../features/silences/silences';
 import { ClockTime, TimeFromNow } from '../../time/times';
 import { getSilenceState, type SilenceState } from './filter-silences';
 import { formatPeriod, readOccurrences } from './occurrences';

@@ -1,5 +1,5 @@
 import { useAccess } from '../../access/use-access';
-import { getUserName } from '../../browser/local-storage.client';
+import { getUserName } from '../../browser/local-storage';
 import { useAddress } from '../../browser/use-address';
 import { EmptyState, LoadError, Loading } from '../../components/states';
 import { createSilenceFormFromUrl, draftFromSilence, withRequiredMatchers } from './silence-draft';

@@ -1,7 +1,7 @@
 import type { Silence, SilenceMatches } from '@tocsin/api/silences';
 import { countEach, indexBy } from '@tocsin/common/collections';
 import { useMemo } from 'react';
-import { useApi } from '../../api/request.client';
+import { useApi } from '../../api/request';
 import { useLive } from '../../live/use-live';
 
 export interface Silences {

@@ -2,7 +2,7 @@ import { keepPreviousData } from '@tanstack/react-query';
 import type { AuditEntries, AuditEntry, LoginMethod } from '@tocsin/api/access';
 import { DAY_MS } from '@tocsin/common/time/units';
 import { useState } from 'react';
-import { useApi } from '../../api/request.client';
+import { useApi } from '../../api/request';
 import { formatAddress } from '../../browser/address';
 import { Card, Cell, Item, LimitedList, Row } from '../../components/card';
 import { WebhookIcon } from '../../components/icons';

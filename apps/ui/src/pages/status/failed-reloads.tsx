@@ -4,7 +4,7 @@ import { unique } from '@tocsin/common/collections';
 import { Card, Item } from '../../components/card';
 import { FileIcon } from '../../components/icons';
 import { Mark } from '../../components/tones';
-import { getFileName } from '../../health/health-view';
+import { getFileName } from '../../features/health/health-view';
 import { ClockTime } from '../../time/times';
 import classes from './status.module.css';
 

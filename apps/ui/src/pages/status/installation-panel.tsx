@@ -7,9 +7,9 @@ import { FileIcon } from '../../components/icons';
 import { Fact } from '../../components/page-layout';
 import { ButtonRow, Facts, Folded, Panel, PanelSection } from '../../components/screen';
 import { StatusText } from '../../components/tones';
-import { getFileName } from '../../health/health-view';
+import { getFileName } from '../../features/health/health-view';
 import { ClockTime, TimeFromNow } from '../../time/times';
-import type { RunningNotifier } from './running-config.client';
+import type { RunningNotifier } from './running-config';
 
 interface Props {
   readonly health: Health;

@@ -1,6 +1,6 @@
 import type { UnloadedChange } from '@tocsin/api/reloads';
 import { Card, LimitedList, ProblemRow } from '../../components/card';
-import { getFileName } from '../../health/health-view';
+import { getFileName } from '../../features/health/health-view';
 import { ClockTime } from '../../time/times';
 
 /** Renders the files that someone changed without reloading them. */

@@ -1,5 +1,5 @@
 import type { Log } from '../../log/log';
-import type { CallMain } from '../channel.client';
+import type { CallMain } from '../channel';
 import { serveMethods } from '../serve.worker';
 
 interface SampleData {

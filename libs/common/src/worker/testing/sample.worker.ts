@@ -1,5 +1,5 @@
 import { threadId } from 'node:worker_threads';
-import type { CallMain } from '../channel.client';
+import type { CallMain } from '../channel';
 import { serveTasks } from '../serve.worker';
 
 const tasks = {

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import { parseUserName } from '../basic-auth.client';
+import { parseUserName } from '../basic-auth';
 import { type Identity, UNRESTRICTED } from './identity';
 
 const identitiesByRequest = new WeakMap<IncomingMessage, Identity>();

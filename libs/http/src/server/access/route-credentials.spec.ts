@@ -8,8 +8,8 @@ import { nullLog } from '@tocsin/common/log/log';
 import { machineClock } from '@tocsin/common/time/clock';
 import { hashSync } from 'bcryptjs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { HttpServer } from '../http-server.handler';
-import { openWebAccessControl } from '../web-access-control.handler';
+import { HttpServer } from '../http-server';
+import { openWebAccessControl } from '../web-access-control';
 import { AcceptsPasswordAsToken, OpenWithoutPassword, Requires } from './access.decorator';
 
 @Controller()

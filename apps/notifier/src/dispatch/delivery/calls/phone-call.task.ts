@@ -1,5 +1,5 @@
 import type { Clock } from '@tocsin/common/time/clock';
-import { type DeliveryOutcome, getRequestedWaitMs } from '../../../storage/notifications/delivery';
+import { type DeliveryOutcome, getRequestedWaitMs } from '../../../receivers/delivery';
 import { type CallPart, combineCallParts } from './call-content';
 import type { AdmittedDelivery } from '../delivery-gates.service';
 import type { PhoneLine } from './phone-line.task';

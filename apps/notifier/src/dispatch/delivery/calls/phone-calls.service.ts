@@ -3,7 +3,7 @@ import { getOrAdd } from '@tocsin/common/collections';
 import { Clock } from '@tocsin/common/time/clock';
 import type { Claim } from '@tocsin/state/due-queue/due-queue';
 import { DeliveryQueue } from '../../../storage/notifications/due-queues';
-import type { Integration } from '../../../storage/notifications/integration';
+import type { Integration } from '../../../receivers/integration';
 import { isNotifiedAsFiring, type NotifiedAlert } from '../../../storage/notifications/notification-record';
 import { ActiveDispatch } from '../../active-dispatch';
 import { OpenAlertsService } from '../../open-alerts.service';

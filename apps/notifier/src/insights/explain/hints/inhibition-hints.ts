@@ -6,7 +6,7 @@ import { findNearMiss } from '@tocsin/labels/matchers/near-miss';
 import { compareValues } from '@tocsin/labels/matchers/value-difference';
 import { isMinorSeverity, isUrgentSeverity } from '@tocsin/labels/severity';
 import type { AlertView, StoredAlert } from '../../../storage/alerts/alert-store';
-import type { LabelledAlert } from '../../../storage/notifications/suppression';
+import type { LabelledAlert } from '../../../suppression/suppression';
 import type { InhibitRule } from '../../../suppression/inhibition/inhibit-rule.schema';
 import type { InhibitionTrace } from '../explanation';
 import { formatNamedLabels, listDifferingLabels } from '../look-up-alert';

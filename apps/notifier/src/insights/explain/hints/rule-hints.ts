@@ -2,7 +2,7 @@ import type { Expression } from '@tocsin/promql/ast';
 import { withoutParentheses } from '@tocsin/promql/expressions';
 import { ALL_FEATURES } from '@tocsin/promql/features';
 import { parseExpression } from '@tocsin/promql/parse-expression';
-import type { EvaluatedRule } from '../../../ingest/evaluator-client/rule-lookup';
+import type { EvaluatedRule } from '../../../evaluator-api/rule-lookup';
 import type { StoredAlert } from '../../../storage/alerts/alert-store';
 import { parseGraphExpression } from '../../../storage/alerts/why-resolved';
 import type { Hint } from './hint';

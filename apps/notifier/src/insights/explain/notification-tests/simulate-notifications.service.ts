@@ -4,7 +4,7 @@ import { loadEngines } from '../../../receivers/configured.integration';
 import { DefaultText } from '../../../receivers/templates/default-text';
 import { NotificationFacts } from '../../../receivers/templates/notification-facts';
 import { renderMessage } from '../../../receivers/templates/rendering';
-import { integrationKey } from '../../../storage/notifications/integration';
+import { integrationKey } from '../../../receivers/integration';
 import { isNotifiedAsFiring } from '../../../storage/notifications/notification-record';
 import { SimulatedNotifier } from '../simulation/simulated-notifier.task';
 import { type Scenario, SIMULATED_URL, type SimulatedNotification } from '../simulation/simulation';

@@ -1,5 +1,5 @@
 import { type Labels, labelSetsEqual } from '@tocsin/labels/label-set';
-import { hasLabels } from '../../../ingest/evaluator-client/rule-lookup';
+import { hasLabels } from '../../../evaluator-api/rule-lookup';
 import type { ExpectedGroup, ExpectedNotification, RouteTest } from './route-test.schema';
 
 /** An alert group that the alerts of a route test ended up in. */

@@ -5,7 +5,7 @@ import type { CurrentSuppression } from '../../../dispatch/flush/current-suppres
 import type { GroupFlush } from '../../../dispatch/flush/flush-report.service';
 import { type GroupRef, listGroupMembers } from '../../../dispatch/groups';
 import type { AlertView } from '../../../storage/alerts/alert-store';
-import { findSuppressed } from '../../../storage/notifications/suppression';
+import { findSuppressed } from '../../../suppression/suppression';
 
 /** The input of a regular flush that changed nothing. */
 interface IdleGroup extends Pick<FlushContext, 'members' | 'suppressed'> {

@@ -1,7 +1,7 @@
 import type { AcknowledgementDetail } from '@tocsin/api/timeline';
 import type { Alert } from '@tocsin/labels/alert';
 import type { NewAcknowledgement } from '../../../on-call/acknowledgements/acknowledgements.service';
-import type { Notification } from '../../../storage/notifications/integration';
+import type { Notification } from '../../../receivers/integration';
 import type { TimelineEvent } from '../../../storage/timeline/timeline-event';
 import type { StoredSilence } from '../../../suppression/silences/silence';
 

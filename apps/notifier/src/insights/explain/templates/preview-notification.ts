@@ -1,14 +1,14 @@
 import { type Instant, isZeroTime, toEpochNs } from '@tocsin/go/time/instant';
 import { createLabels, formatLabelSet } from '@tocsin/labels/label-set';
 import type { NotifierConfig } from '../../../config/notifier-config';
-import { toActionUrls } from '../../../on-call/links/action-links';
+import { toActionUrls } from '../../../on-call/actions/action-links';
 import { listSchedulePeople } from '../../../on-call/schedules/schedule';
 import { type IntegrationConfig, tocsinKinds } from '../../../receivers/integration-kinds';
 import { type ExampleAlert, toExampleNotification } from '../../../receivers/templates/examples';
 import type { TemplateData } from '../../../receivers/templates/go-template-data';
 import { NotificationFacts } from '../../../receivers/templates/notification-facts';
 import { renderRouteLabels } from '../../../receivers/templates/render-route-labels';
-import type { Notification } from '../../../storage/notifications/integration';
+import type { Notification } from '../../../receivers/integration';
 
 /** One new alert, a group with new, old, and resolved alerts, or one resolved alert. */
 export type Sample = 'firing' | 'group' | 'resolved';

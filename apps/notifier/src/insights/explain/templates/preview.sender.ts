@@ -18,8 +18,8 @@ import {
 } from '../../../receivers/sending/sender';
 import { toYamlKey } from '../../../receivers/settings/checks';
 import type { TemplateLibrary } from '../../../receivers/templates/templates';
-import type { DeliveryOutcome } from '../../../storage/notifications/delivery';
-import type { Notification } from '../../../storage/notifications/integration';
+import type { DeliveryOutcome } from '../../../receivers/delivery';
+import type { Notification } from '../../../receivers/integration';
 
 /** An email, whose `html` is null if it has only text, or the decoded content of each request to a service. */
 export type MessagePreview =

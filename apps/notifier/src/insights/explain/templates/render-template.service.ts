@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { Clock } from '@tocsin/common/time/clock';
 import { ActiveConfig } from '../../../config/active-config';
-import { ServerUrls } from '../../../dispatch/network/server-urls';
+import { ServerUrls } from '../../../addresses/server-urls';
 import { type ExampleGroup, toExampleNotification, listTypicalGroups } from '../../../receivers/templates/examples';
 import type { Rendered, TemplateLanguage } from '../../../receivers/templates/templates';
 import { PreviewClient } from '../preview.client';

@@ -1,5 +1,5 @@
 import { createHmac } from 'node:crypto';
-import type { DeliveryOutcome } from '../../../storage/notifications/delivery';
+import type { DeliveryOutcome } from '../../delivery';
 import { type BotProtocol, sendToBot } from '../../sending/bot.sender';
 import { withQuery } from '../../sending/http.sender';
 import { loadSetting } from '../../sending/secret-file.loader';

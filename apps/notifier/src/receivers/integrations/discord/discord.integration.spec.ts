@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { aNotifiedAlert, httpIntegrationContract } from '../../../storage/notifications/integration.contract';
+import { aNotifiedAlert, httpIntegrationContract } from '../../integration.contract';
 import { fakeTemplates } from '../../templates/testing/fake-templates';
 import { builtIntegration, configOf, rendered } from '../../testing/built-integration';
 import { buildDiscordMessage } from './discord.integration';

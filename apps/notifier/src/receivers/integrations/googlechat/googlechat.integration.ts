@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
-import type { DeliveryOutcome } from '../../../storage/notifications/delivery';
-import type { Notification } from '../../../storage/notifications/integration';
+import type { DeliveryOutcome } from '../../delivery';
+import type { Notification } from '../../integration';
 import { findErrorInBody, RETRY_429 } from '../../sending/http-outcome';
 import { sendJson, withQuery } from '../../sending/http.sender';
 import { loadSetting } from '../../sending/secret-file.loader';

@@ -3,12 +3,7 @@ import { join } from 'node:path';
 import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { describe, expect, it } from 'vitest';
-import {
-  aNotification,
-  aNotifiedAlert,
-  httpIntegrationContract,
-  manyAlerts,
-} from '../../../storage/notifications/integration.contract';
+import { aNotification, aNotifiedAlert, httpIntegrationContract, manyAlerts } from '../../integration.contract';
 import { builtIntegration, rendered } from '../../testing/built-integration';
 import { buildIncidentioMessage } from './incidentio.integration';
 

@@ -1,6 +1,6 @@
 import { encodeJson } from '@tocsin/go/encoding/json';
 import { describe, expect, it } from 'vitest';
-import { aNotifiedAlert } from '../../../storage/notifications/integration.contract';
+import { aNotifiedAlert } from '../../integration.contract';
 import { configOf, rendered } from '../../testing/built-integration';
 import { jiraUrl, searchRequest, searchUrl } from './jira-issue';
 

@@ -1,12 +1,8 @@
 import type { PeerHandler } from '@tocsin/http/testing/http-peer';
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { describe, expect, it } from 'vitest';
-import type { DeliveryOutcome } from '../../../storage/notifications/delivery';
-import {
-  aNotification,
-  aNotifiedAlert,
-  httpIntegrationContract,
-} from '../../../storage/notifications/integration.contract';
+import type { DeliveryOutcome } from '../../delivery';
+import { aNotification, aNotifiedAlert, httpIntegrationContract } from '../../integration.contract';
 import { builtIntegration } from '../../testing/built-integration';
 
 /** Responses by request: `POST search`, `GET issue/OPS-1/transitions`, … */

@@ -1,5 +1,5 @@
 import { encodeJson } from '@tocsin/go/encoding/json';
-import type { DeliveryOutcome } from '../../../storage/notifications/delivery';
+import type { DeliveryOutcome } from '../../delivery';
 import { toDeliveryOutcome, LONG_RESPONSE_BYTES, RETRY_429 } from '../../sending/http-outcome';
 import { JSON_HEADERS } from '../../sending/http.sender';
 import { DELIVERED, type HttpAttempt, NotSent, type ReceiverRequest, rejected, retryable } from '../../sending/sender';

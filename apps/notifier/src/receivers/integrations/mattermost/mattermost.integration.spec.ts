@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { encodeJson } from '@tocsin/go/encoding/json';
 import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { describe, expect, it } from 'vitest';
-import { aNotification, httpIntegrationContract } from '../../../storage/notifications/integration.contract';
+import { aNotification, httpIntegrationContract } from '../../integration.contract';
 import { fakeTemplates } from '../../templates/testing/fake-templates';
 import { builtIntegration, configOf, rendered } from '../../testing/built-integration';
 import { buildMattermostMessage } from './mattermost.integration';

@@ -1,5 +1,5 @@
 import { omitEmpty } from '@tocsin/go/encoding/json';
-import type { DeliveryOutcome } from '../../../storage/notifications/delivery';
+import type { DeliveryOutcome } from '../../delivery';
 import { sendJson } from '../../sending/http.sender';
 import { loadSetting } from '../../sending/secret-file.loader';
 import { type HttpAttempt, prefixChannel, rejected } from '../../sending/sender';

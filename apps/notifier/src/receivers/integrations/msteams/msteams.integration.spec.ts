@@ -1,7 +1,7 @@
 import { encodeJson } from '@tocsin/go/encoding/json';
 import type { PeerHandler } from '@tocsin/http/testing/http-peer';
 import { describe, expect, it } from 'vitest';
-import { aNotifiedAlert, httpIntegrationContract } from '../../../storage/notifications/integration.contract';
+import { aNotifiedAlert, httpIntegrationContract } from '../../integration.contract';
 import { fakeTemplates } from '../../templates/testing/fake-templates';
 import { builtIntegration, configOf, rendered } from '../../testing/built-integration';
 import { buildMsteamsMessage } from './msteams.integration';

@@ -1,5 +1,5 @@
 import type { HttpResponse } from '@tocsin/http/client/http-result';
-import type { DeliveryOutcome } from '../../../storage/notifications/delivery';
+import type { DeliveryOutcome } from '../../delivery';
 import { toDeliveryOutcome, RETRY_429 } from '../../sending/http-outcome';
 import { sendJson } from '../../sending/http.sender';
 import { loadSetting } from '../../sending/secret-file.loader';

@@ -1,6 +1,6 @@
 import { encodeJson } from '@tocsin/go/encoding/json';
 import { describe, expect, it } from 'vitest';
-import { aNotifiedAlert, httpIntegrationContract } from '../../../storage/notifications/integration.contract';
+import { aNotifiedAlert, httpIntegrationContract } from '../../integration.contract';
 import { fakeTemplates } from '../../templates/testing/fake-templates';
 import { builtIntegration, configOf, rendered } from '../../testing/built-integration';
 import { buildMsteamsv2Message } from './msteamsv2.integration';

@@ -3,13 +3,8 @@ import { join } from 'node:path';
 import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { encodeJson } from '@tocsin/go/encoding/json';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { Notification } from '../../../storage/notifications/integration';
-import {
-  aNotification,
-  aNotifiedAlert,
-  httpIntegrationContract,
-  manyAlerts,
-} from '../../../storage/notifications/integration.contract';
+import type { Notification } from '../../integration';
+import { aNotification, aNotifiedAlert, httpIntegrationContract, manyAlerts } from '../../integration.contract';
 import { GoTemplates } from '../../templates/go-templates';
 import type { Templates } from '../../templates/templates';
 import { fakeTemplates } from '../../templates/testing/fake-templates';

@@ -5,12 +5,8 @@ import { encodeJson } from '@tocsin/go/encoding/json';
 import type { PeerHandler } from '@tocsin/http/testing/http-peer';
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { describe, expect, it } from 'vitest';
-import type { Notification } from '../../../storage/notifications/integration';
-import {
-  aNotification,
-  aNotifiedAlert,
-  httpIntegrationContract,
-} from '../../../storage/notifications/integration.contract';
+import type { Notification } from '../../integration';
+import { aNotification, aNotifiedAlert, httpIntegrationContract } from '../../integration.contract';
 import { BROKEN_SECRET, fakeTemplates } from '../../templates/testing/fake-templates';
 import { builtIntegration, configOf, rendered } from '../../testing/built-integration';
 import { buildOpsgenieRequests } from './opsgenie.integration';

@@ -4,12 +4,8 @@ import { testDirectory } from '@tocsin/common/testing/test-directory';
 import type { PeerHandler, ReceivedRequest } from '@tocsin/http/testing/http-peer';
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { describe, expect, it } from 'vitest';
-import type { Integration, Notification } from '../../../storage/notifications/integration';
-import {
-  aNotification,
-  aNotifiedAlert,
-  httpIntegrationContract,
-} from '../../../storage/notifications/integration.contract';
+import type { Integration, Notification } from '../../integration';
+import { aNotification, aNotifiedAlert, httpIntegrationContract } from '../../integration.contract';
 import type { Templates } from '../../templates/templates';
 import { BROKEN_SECRET, fakeTemplates } from '../../templates/testing/fake-templates';
 import { builtIntegration, builtWithSender, configOf, rendered } from '../../testing/built-integration';

@@ -1,7 +1,7 @@
 import { omitEmpty } from '@tocsin/go/encoding/json';
 import { joinUrl } from '@tocsin/go/net/url';
 import type { HttpResponse } from '@tocsin/http/client/http-result';
-import type { DeliveryOutcome } from '../../../storage/notifications/delivery';
+import type { DeliveryOutcome } from '../../delivery';
 import { isConfirmedBy, LONG_RESPONSE_BYTES, findErrorInBody } from '../../sending/http-outcome';
 import { sendJson } from '../../sending/http.sender';
 import { loadSetting } from '../../sending/secret-file.loader';

@@ -1,6 +1,6 @@
 import { mapValues } from '@tocsin/common/records';
 import type { TextMap } from '@tocsin/go/maps';
-import type { HttpClient } from '@tocsin/http/client/http-client.client';
+import type { HttpClient } from '@tocsin/http/client/http-client';
 import { type HttpFailure, isSuccess } from '@tocsin/http/client/http-result';
 
 /** The timeout of SDK requests that have no abort signal, such as requests for credentials. */

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { TestAuthority } from '@tocsin/http/testing/certificates';
 import { type PeerHandler, HttpPeer, type ReceivedRequest } from '@tocsin/http/testing/http-peer';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { DeliveryOutcome } from '../../../storage/notifications/delivery';
-import type { Integration } from '../../../storage/notifications/integration';
-import { aNotification, manyAlerts } from '../../../storage/notifications/integration.contract';
+import type { DeliveryOutcome } from '../../delivery';
+import type { Integration } from '../../integration';
+import { aNotification, manyAlerts } from '../../integration.contract';
 import { BROKEN, fakeTemplates } from '../../templates/testing/fake-templates';
 import { builtIntegration } from '../../testing/built-integration';
 

@@ -2,11 +2,11 @@ import type { SNSClient } from '@aws-sdk/client-sns';
 import { runToCompletion } from '@tocsin/common/time/slices';
 import { describeError } from '@tocsin/common/log/log';
 import type { TextMap } from '@tocsin/go/maps';
-import { HttpClient } from '@tocsin/http/client/http-client.client';
+import { HttpClient } from '@tocsin/http/client/http-client';
 import { DEFAULT_HTTP_CONFIG, type HttpConfig } from '@tocsin/http/client/http-config';
 import { isSuccess } from '@tocsin/http/client/http-result';
 import { redact } from '@tocsin/http/client/redact';
-import type { DeliveryOutcome } from '../../../storage/notifications/delivery';
+import type { DeliveryOutcome } from '../../delivery';
 import { toDeliveryOutcome } from '../../sending/http-outcome';
 import {
   abortedOutcome,

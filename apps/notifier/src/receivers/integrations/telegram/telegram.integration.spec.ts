@@ -5,7 +5,7 @@ import { encodeJson } from '@tocsin/go/encoding/json';
 import type { PeerHandler } from '@tocsin/http/testing/http-peer';
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { describe, expect, it } from 'vitest';
-import { aNotification, httpIntegrationContract } from '../../../storage/notifications/integration.contract';
+import { aNotification, httpIntegrationContract } from '../../integration.contract';
 import { fakeTemplates } from '../../templates/testing/fake-templates';
 import { builtIntegration, configOf, rendered } from '../../testing/built-integration';
 import { parseChatId, buildTelegramMessage } from './telegram.integration';

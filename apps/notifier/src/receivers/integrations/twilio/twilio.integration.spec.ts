@@ -1,11 +1,7 @@
 import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import type { Notification } from '../../../storage/notifications/integration';
-import {
-  aNotification,
-  aNotifiedAlert,
-  httpIntegrationContract,
-} from '../../../storage/notifications/integration.contract';
+import type { Notification } from '../../integration';
+import { aNotification, aNotifiedAlert, httpIntegrationContract } from '../../integration.contract';
 import { NotificationFacts } from '../../templates/notification-facts';
 import { builtIntegration } from '../../testing/built-integration';
 import { buildCallTwiml } from './twilio.integration';

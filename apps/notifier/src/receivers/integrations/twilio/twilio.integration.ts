@@ -1,6 +1,6 @@
 import { formatCount } from '@tocsin/common/format-count';
 import { labelValue } from '@tocsin/labels/label-set';
-import type { DeliveryOutcome } from '../../../storage/notifications/delivery';
+import type { DeliveryOutcome } from '../../delivery';
 import {
   findErrorInBody,
   getStringProperty,

@@ -4,12 +4,8 @@ import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { encodeJson } from '@tocsin/go/encoding/json';
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { describe, expect, it } from 'vitest';
-import type { Notification } from '../../../storage/notifications/integration';
-import {
-  aNotification,
-  aNotifiedAlert,
-  httpIntegrationContract,
-} from '../../../storage/notifications/integration.contract';
+import type { Notification } from '../../integration';
+import { aNotification, aNotifiedAlert, httpIntegrationContract } from '../../integration.contract';
 import { BROKEN, fakeTemplates } from '../../templates/testing/fake-templates';
 import { builtIntegration, configOf, rendered } from '../../testing/built-integration';
 import { buildVictoropsMessage } from './victorops.integration';

@@ -1,5 +1,5 @@
 import { joinUrl } from '@tocsin/go/net/url';
-import type { DeliveryOutcome } from '../../../storage/notifications/delivery';
+import type { DeliveryOutcome } from '../../delivery';
 import { sendInOrder, sendJson } from '../../sending/http.sender';
 import { loadSetting } from '../../sending/secret-file.loader';
 import type { HttpAttempt } from '../../sending/sender';

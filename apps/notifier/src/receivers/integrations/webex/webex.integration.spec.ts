@@ -1,6 +1,6 @@
 import { encodeJson } from '@tocsin/go/encoding/json';
 import { describe, expect, it } from 'vitest';
-import { httpIntegrationContract } from '../../../storage/notifications/integration.contract';
+import { httpIntegrationContract } from '../../integration.contract';
 import { fakeTemplates } from '../../templates/testing/fake-templates';
 import { builtIntegration, configOf, rendered } from '../../testing/built-integration';
 import { buildWebexMessage } from './webex.integration';

@@ -1,5 +1,5 @@
 import { omitEmpty } from '@tocsin/go/encoding/json';
-import type { DeliveryOutcome } from '../../../storage/notifications/delivery';
+import type { DeliveryOutcome } from '../../delivery';
 import { RETRY_429 } from '../../sending/http-outcome';
 import { sendJson } from '../../sending/http.sender';
 import type { HttpAttempt } from '../../sending/sender';

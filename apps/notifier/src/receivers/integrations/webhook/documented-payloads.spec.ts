@@ -4,7 +4,7 @@ import { isRecord } from '@tocsin/common/json';
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { aNotification, aNotifiedAlert } from '../../../storage/notifications/integration.contract';
+import { aNotification, aNotifiedAlert } from '../../integration.contract';
 import { GoTemplates } from '../../templates/go-templates';
 import { HbsTemplates } from '../../templates/handlebars/hbs-templates';
 import { builtIntegration } from '../../testing/built-integration';

@@ -4,12 +4,8 @@ import { testDirectory } from '@tocsin/common/testing/test-directory';
 import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { peerForTests } from '@tocsin/http/testing/peer-for-tests';
 import { describe, expect, it } from 'vitest';
-import type { Notification } from '../../../storage/notifications/integration';
-import {
-  aNotification,
-  aNotifiedAlert,
-  httpIntegrationContract,
-} from '../../../storage/notifications/integration.contract';
+import type { Notification } from '../../integration';
+import { aNotification, aNotifiedAlert, httpIntegrationContract } from '../../integration.contract';
 import type { NotifiedAlert } from '../../../storage/notifications/notification-record';
 import { NotificationFacts } from '../../templates/notification-facts';
 import type { Templates } from '../../templates/templates';

@@ -3,7 +3,7 @@ import { omitEmpty } from '@tocsin/go/encoding/json';
 import { joinUrl } from '@tocsin/go/net/url';
 import type { HttpResponse } from '@tocsin/http/client/http-result';
 import { redact } from '@tocsin/http/client/redact';
-import type { DeliveryOutcome } from '../../../storage/notifications/delivery';
+import type { DeliveryOutcome } from '../../delivery';
 import { toDeliveryOutcome, parseJsonObject, RETRY_ALL, getStringProperty } from '../../sending/http-outcome';
 import { sendJson } from '../../sending/http.sender';
 import { loadSetting } from '../../sending/secret-file.loader';

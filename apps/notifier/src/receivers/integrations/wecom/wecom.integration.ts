@@ -1,4 +1,4 @@
-import type { DeliveryOutcome } from '../../../storage/notifications/delivery';
+import type { DeliveryOutcome } from '../../delivery';
 import { type BotProtocol, sendToBot } from '../../sending/bot.sender';
 import { loadSetting } from '../../sending/secret-file.loader';
 import type { HttpAttempt } from '../../sending/sender';

@@ -1,6 +1,6 @@
 // cspell:ignore alrts firring fromat fullnone
 import { describe, expect, it } from 'vitest';
-import { aNotification, aNotifiedAlert } from '../../../storage/notifications/integration.contract';
+import { aNotification, aNotifiedAlert } from '../../integration.contract';
 import { NotificationFacts } from '../notification-facts';
 import { HbsTemplates } from './hbs-templates';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
-import type { Notification } from '../../../storage/notifications/integration';
-import { aNotification, aNotifiedAlert } from '../../../storage/notifications/integration.contract';
+import type { Notification } from '../../integration';
+import { aNotification, aNotifiedAlert } from '../../integration.contract';
 import { getBuiltInTemplates } from '../go-templates';
 import { NotificationFacts } from '../notification-facts';
 import { renderMessage } from '../rendering';

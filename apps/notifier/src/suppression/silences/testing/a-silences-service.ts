@@ -6,7 +6,7 @@ import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { DiskRowStore } from '../../../storage/shared-rows/disk-row.store';
 import { NO_TIMELINE, type Timeline } from '../../../storage/timeline/timeline-event';
 import { OldSilencesService } from '../old-silences.service';
-import { SeriesService } from '../series.service';
+import { SeriesService } from '../recurring.service';
 import { SilenceReportService } from '../silence-report.service';
 import { SILENCES, type SilenceStore } from '../silence-store';
 import type { SilencesOptions } from '../silences-options';

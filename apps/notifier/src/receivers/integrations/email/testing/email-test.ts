@@ -2,9 +2,9 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import type { SMTPServerOptions } from 'smtp-server';
 import { afterEach, expect } from 'vitest';
-import type { DeliveryOutcome } from '../../../../storage/notifications/delivery';
-import type { Integration } from '../../../../storage/notifications/integration';
-import { aNotification } from '../../../../storage/notifications/integration.contract';
+import type { DeliveryOutcome } from '../../../delivery';
+import type { Integration } from '../../../integration';
+import { aNotification } from '../../../integration.contract';
 import { builtIntegration } from '../../../testing/built-integration';
 import { SmtpPeer } from './smtp-peer';
 
