@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { chunk } from '@tocsin/common/collections';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
-import { expireDeferred } from '../../dispatch/delivery/deferred-email';
+import { expireDeferred } from '../../dispatch/delivery/retries/deferred-email';
 import { toLinePartition } from '../../dispatch/delivery/calls/phone-line.task';
 import type { GroupRef } from '../../dispatch/groups';
 import { DeliveryQueue, FlushQueue } from '../../storage/notifications/due-queues';

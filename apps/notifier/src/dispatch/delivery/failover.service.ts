@@ -9,7 +9,7 @@ import { ActiveDispatch } from '../active-dispatch';
 import { decideTurn, getFailoverTimeoutMs, type Turn } from '../failover/failover';
 import { type EndedRequest, FaultDetector } from '../failover/fault-detector';
 import { type PeerReport, Peers, type Takeover } from '../failover/peers';
-import { DeliveryGates } from './delivery-gates.service';
+import { DeliveryGates } from './limits/delivery-gates.service';
 
 /** The number of notifications whose yields are counted. Beyond it, the count that has been idle longest is dropped. */
 const MAX_COUNTED = 10_000;

@@ -4,7 +4,7 @@ import type { StoredAlert } from '../../storage/alerts/alert-store';
 import { ReportedEnds } from '../../storage/alerts/reported-ends';
 import type { Suppression } from '../../suppression/suppression';
 import { ActiveDispatch, listGroupIntegrations } from '../active-dispatch';
-import { DeliveryGates } from '../delivery/delivery-gates.service';
+import { DeliveryGates } from '../delivery/limits/delivery-gates.service';
 import { createFlushContext, type FlushContext } from '../flush-steps/flush';
 import type { GroupRef } from '../groups';
 import { OnCall } from '../on-call';

@@ -8,7 +8,7 @@ import { FlushQueue } from '../../storage/notifications/due-queues';
 import { NotificationLog, type RecordWrite } from '../../storage/notifications/notification-log';
 import { getLatestRecordExpiryMs, getRecordExpiryMs, planExpiry } from '../../storage/notifications/record-expiry';
 import { ActiveDispatch } from '../active-dispatch';
-import { getCallDueMs, getDeliveryDueMs, getFloodPlace } from '../delivery/delivery-order';
+import { getCallDueMs, getDeliveryDueMs, getFloodPlace } from '../delivery/limits/delivery-order';
 import type { FlushContext } from '../flush-steps/flush';
 import { type FlushId, type GroupIndex, readFlushId } from '../groups';
 import { OnCall } from '../on-call';

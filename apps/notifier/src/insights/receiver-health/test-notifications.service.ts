@@ -9,7 +9,7 @@ import { getNextTokenMs, refill, type TokenBucket, countWholeTokens } from '@toc
 import { excerpt } from '@tocsin/http/client/http-result';
 import { type Actor, AuditLog } from '@tocsin/http/server/access/audit-log';
 import { ActiveConfig } from '../../config/active-config';
-import { DeliveryAttempts } from '../../dispatch/delivery/delivery-attempts';
+import { DeliveryAttempts } from '../../dispatch/delivery/sending/delivery-attempts';
 import type { DeliveryOutcome } from '../../receivers/delivery';
 import type { Integration, Notification, OnRequest, OnResponse, ReceiverResponse } from '../../receivers/integration';
 import { formatMissedAddresses, formatMissedErrors } from '../../storage/notifications/missed-recipients';

@@ -6,7 +6,7 @@ import { runInSlices } from '@tocsin/common/time/slices';
 import { type Alert, isResolved } from '@tocsin/labels/alert';
 import { formatLabelSet } from '@tocsin/labels/label-set';
 import { ActiveConfig } from '../../config/active-config';
-import { CurrentSuppression } from '../../dispatch/flush/current-suppression';
+import { CurrentSuppression } from '../../dispatch/current-suppression';
 import type { InvalidAlert } from '../../ingest/alerts.schema';
 import { AlertStore } from '../../storage/alerts/alert-store';
 import type { Integration, Notification } from '../../receivers/integration';

@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { Clock } from '@tocsin/common/time/clock';
-import { CurrentSuppression } from '../../dispatch/flush/current-suppression';
+import { CurrentSuppression } from '../../dispatch/current-suppression';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
 import { findSuppressed } from '../../suppression/suppression';
 import { findLongestSilence } from '../../suppression/silences/silence';

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import type * as api from '@tocsin/api/receivers';
 import { Clock } from '@tocsin/common/time/clock';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { DeliveryGates } from '../../dispatch/delivery/delivery-gates.service';
+import { DeliveryGates } from '../../dispatch/delivery/limits/delivery-gates.service';
 import { NotificationLog } from '../../storage/notifications/notification-log';
 import { ESCALATION, type NotificationRecord } from '../../storage/notifications/notification-record';
 import { ActiveOnCall } from '../active-on-call';

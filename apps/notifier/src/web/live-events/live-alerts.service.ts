@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { ActiveConfig } from '../../config/active-config';
-import { CurrentSuppression } from '../../dispatch/flush/current-suppression';
+import { CurrentSuppression } from '../../dispatch/current-suppression';
 import { AcknowledgementStore } from '../../on-call/acknowledgements/acknowledgement';
 import { CurrentAcknowledgementsService } from '../../on-call/acknowledgements/current-acknowledgements.service';
 import { findScheduleGaps } from '../../on-call/escalations/escalation-text';

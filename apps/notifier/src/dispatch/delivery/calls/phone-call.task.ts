@@ -1,7 +1,7 @@
 import type { Clock } from '@tocsin/common/time/clock';
 import { type DeliveryOutcome, getRequestedWaitMs } from '../../../receivers/delivery';
 import { type CallPart, combineCallParts } from './call-content';
-import type { AdmittedDelivery } from '../delivery-gates.service';
+import type { AdmittedDelivery } from '../limits/delivery-gates.service';
 import type { PhoneLine } from './phone-line.task';
 import { getRetryDelayMs } from '../record-transitions';
 

@@ -3,8 +3,8 @@ import { chunk } from '@tocsin/common/collections';
 import { DeliveryQueue } from '../../../storage/notifications/due-queues';
 import { NotificationLog } from '../../../storage/notifications/notification-log';
 import { isNotifiedAsFiring, NO_RECORD } from '../../../storage/notifications/notification-record';
-import { OpenAlertsService } from '../../open-alerts.service';
-import { DeliveryGates } from '../delivery-gates.service';
+import { OpenAlertsService } from './open-alerts.service';
+import { DeliveryGates } from '../limits/delivery-gates.service';
 
 const MAX_BATCH = 128;
 

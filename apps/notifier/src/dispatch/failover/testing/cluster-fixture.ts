@@ -7,7 +7,7 @@ import type { DeliveryOutcome } from '../../../receivers/delivery';
 import type { Integration } from '../../../receivers/integration';
 import { SilenceLookup } from '../../../suppression/silences/silence-lookup';
 import { createDispatch, type Dispatch } from '../../create-dispatch';
-import { LargeDeliveries } from '../../delivery/large-deliveries.service';
+import { LargeDeliveries } from '../../delivery/limits/large-deliveries.service';
 import { DeliveryFixture } from '../../delivery/testing/delivery-fixture';
 import { NotifierMetrics } from '../../notifier.metrics';
 

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ActiveConfig } from '../../../config/active-config';
 import type { FlushContext } from '../../../dispatch/flush-steps/flush';
-import type { CurrentSuppression } from '../../../dispatch/flush/current-suppression';
+import type { CurrentSuppression } from '../../../dispatch/current-suppression';
 import type { GroupFlush } from '../../../dispatch/flush/flush-report.service';
 import { type GroupRef, listGroupMembers } from '../../../dispatch/groups';
 import type { AlertView } from '../../../storage/alerts/alert-store';

@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { ActiveConfig } from '../../../config/active-config';
-import { DeliveryGates } from '../../../dispatch/delivery/delivery-gates.service';
+import { DeliveryGates } from '../../../dispatch/delivery/limits/delivery-gates.service';
 import type { GroupRef } from '../../../dispatch/groups';
 import type { GroupRecords } from '../../../storage/notifications/notification-record';
 import { ReportedEnds } from '../../../storage/alerts/reported-ends';

@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { ActiveConfig } from '../../../config/active-config';
-import { CurrentSuppression } from '../../../dispatch/flush/current-suppression';
+import { CurrentSuppression } from '../../../dispatch/current-suppression';
 import type { GroupRef } from '../../../dispatch/groups';
 import { EndedOnArrivalService } from '../../../ingest/ended-on-arrival.service';
 import type { RuleLookup } from '../../../evaluator-api/rule-lookup';

@@ -1,12 +1,12 @@
 import { once } from 'node:events';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { DeliveryLimits } from '../../receivers/delivery';
-import type { Notification } from '../../receivers/integration';
-import { NO_RECORD } from '../../storage/notifications/notification-record';
-import { decodeRecord, encodeRecord } from '../../storage/notifications/record-codec';
-import { countNotificationsByHour } from '../../storage/timeline/timeline-query';
+import type { DeliveryLimits } from '../../../receivers/delivery';
+import type { Notification } from '../../../receivers/integration';
+import { NO_RECORD } from '../../../storage/notifications/notification-record';
+import { decodeRecord, encodeRecord } from '../../../storage/notifications/record-codec';
+import { countNotificationsByHour } from '../../../storage/timeline/timeline-query';
 import { applyRetry, expireDeferred, mayRetry } from './deferred-email';
-import { BUSY, DeliveryFixture } from './testing/delivery-fixture';
+import { BUSY, DeliveryFixture } from '../testing/delivery-fixture';
 
 const MINUTE = 60_000;
 const RETRY_FOR_AN_HOUR = { retryForMs: 60 * MINUTE };

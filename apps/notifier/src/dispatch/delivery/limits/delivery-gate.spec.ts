@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { DEFAULT_LIMITS, type DeliveryLimits } from '../../receivers/delivery';
+import { DEFAULT_LIMITS, type DeliveryLimits } from '../../../receivers/delivery';
 import { DeliveryGate } from './delivery-gate';
-import { BUSY, DELIVERED } from './testing/delivery-fixture';
+import { BUSY, DELIVERED } from '../testing/delivery-fixture';
 
 const limits = (own: Partial<DeliveryLimits>): DeliveryLimits => ({ ...DEFAULT_LIMITS, ...own });
 

@@ -1,22 +1,22 @@
 // Decides what happens to the recipients of a delivered email that the mail server didn't accept (ADR 65).
-import type { AlertView } from '../../storage/alerts/alert-store';
+import type { AlertView } from '../../../storage/alerts/alert-store';
 import {
   type ExpandedNotification,
   expandNotification,
   mapAlertLists,
   toAlertReference,
-} from '../../storage/notifications/alert-references';
-import type { DeliveryOutcome } from '../../receivers/delivery';
-import type { MissedRecipient } from '../../storage/notifications/missed-recipients';
+} from '../../../storage/notifications/alert-references';
+import type { DeliveryOutcome } from '../../../receivers/delivery';
+import type { MissedRecipient } from '../../../storage/notifications/missed-recipients';
 import {
   type DeferredEmail,
   type DeliveredNotification,
   isNotifiedAsFiring,
   type NotificationRecord,
   withoutDeferred,
-} from '../../storage/notifications/notification-record';
-import type { ClaimedDelivery, Plan } from './delivery-plan';
-import { getRetryDelayMs } from './record-transitions';
+} from '../../../storage/notifications/notification-record';
+import type { ClaimedDelivery, Plan } from '../delivery-plan';
+import { getRetryDelayMs } from '../record-transitions';
 
 const FIRST_RETRY_MS = 500;
 

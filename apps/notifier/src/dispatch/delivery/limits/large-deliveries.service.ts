@@ -4,8 +4,8 @@ import { Clock, sleep } from '@tocsin/common/time/clock';
 import { pause } from '@tocsin/common/time/slices';
 import { measureLabels } from '@tocsin/labels/label-set';
 import type { Claim } from '@tocsin/state/due-queue/due-queue';
-import type { AlertView } from '../../storage/alerts/alert-store';
-import type { AlertReference } from '../../storage/notifications/notification-record';
+import type { AlertView } from '../../../storage/alerts/alert-store';
+import type { AlertReference } from '../../../storage/notifications/notification-record';
 
 /** With more alerts than this, rendering a notification blocks the process noticeably. */
 const MAX_ORDINARY_ALERTS = 10_000;

@@ -6,7 +6,7 @@ import {
   isNotifiedAsFiring,
   type NotificationRecord,
   type NotifiedAlert,
-} from '../../storage/notifications/notification-record';
+} from '../../../storage/notifications/notification-record';
 
 /**
  * One priority level, expressed as an offset to a delivery's due time. The queue is ordered by due time, and no

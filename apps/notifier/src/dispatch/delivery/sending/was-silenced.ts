@@ -1,9 +1,9 @@
-import type { Notification } from '../../receivers/integration';
-import type { NotifiedAlert } from '../../storage/notifications/notification-record';
-import { describeEndedSilences } from '../../suppression/silences/ended-silences';
-import type { SilenceLookup } from '../../suppression/silences/silence-lookup';
-import type { GroupOnCall } from '../flush-steps/flush';
-import type { Delivery } from './delivery-report.service';
+import type { Notification } from '../../../receivers/integration';
+import type { NotifiedAlert } from '../../../storage/notifications/notification-record';
+import { describeEndedSilences } from '../../../suppression/silences/ended-silences';
+import type { SilenceLookup } from '../../../suppression/silences/silence-lookup';
+import type { GroupOnCall } from '../../flush-steps/flush';
+import type { Delivery } from '../delivery-report.service';
 
 /**
  * Returns the fields with which a notification says that its alerts fired during a silence that has ended since the

@@ -1,11 +1,11 @@
 import { Injectable } from '@nestjs/common';
 import { Clock, sleep } from '@tocsin/common/time/clock';
-import { UNFINISHED_REASON } from '../../receivers/templates/fallback-message';
-import { NotificationLog } from '../../storage/notifications/notification-log';
-import { BuildNotificationService } from './build-notification.service';
-import type { AdmittedDelivery } from './delivery-gates.service';
-import type { ClaimedDelivery, DeliveryResult, Plan } from './delivery-plan';
-import { SendNotificationService } from './send-notification.service';
+import { UNFINISHED_REASON } from '../../../receivers/templates/fallback-message';
+import { NotificationLog } from '../../../storage/notifications/notification-log';
+import { BuildNotificationService } from '../sending/build-notification.service';
+import type { AdmittedDelivery } from '../limits/delivery-gates.service';
+import type { ClaimedDelivery, DeliveryResult, Plan } from '../delivery-plan';
+import { SendNotificationService } from '../sending/send-notification.service';
 
 /** The default time limit of a retry. It is short, because a retry counts toward `max_in_flight`. */
 const RETRY_TIMEOUT_MS = 15_000;

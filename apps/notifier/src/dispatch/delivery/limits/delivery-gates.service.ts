@@ -3,12 +3,12 @@ import { getOrAdd } from '@tocsin/common/collections';
 import { callListeners } from '@tocsin/common/errors/isolate';
 import { Clock } from '@tocsin/common/time/clock';
 import type { PartitionCapacity } from '@tocsin/state/due-queue/due-queue';
-import { MemoryOptions } from '../../storage/alerts/memory-budget';
-import { DEFAULT_LIMITS, type DeliveryLimits, type DeliveryOutcome, shareLimits } from '../../receivers/delivery';
-import type { Integration } from '../../receivers/integration';
-import { ActiveDispatch } from '../active-dispatch';
-import { Peers } from '../failover/peers';
-import { NotifierMetrics } from '../notifier.metrics';
+import { MemoryOptions } from '../../../storage/alerts/memory-budget';
+import { DEFAULT_LIMITS, type DeliveryLimits, type DeliveryOutcome, shareLimits } from '../../../receivers/delivery';
+import type { Integration } from '../../../receivers/integration';
+import { ActiveDispatch } from '../../active-dispatch';
+import { Peers } from '../../failover/peers';
+import { NotifierMetrics } from '../../notifier.metrics';
 import { DeliveryGate, type GateState, type GateWait } from './delivery-gate';
 
 /**

@@ -1,7 +1,7 @@
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { pause } from '@tocsin/common/time/slices';
 import { describe, expect, it } from 'vitest';
-import { aNotifiedAlert } from '../../receivers/integration.contract';
+import { aNotifiedAlert } from '../../../receivers/integration.contract';
 import { isLargeNotification, LargeDeliveries } from './large-deliveries.service';
 
 describe('isLargeNotification', () => {

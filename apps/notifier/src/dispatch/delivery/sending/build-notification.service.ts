@@ -1,18 +1,18 @@
 import { Injectable } from '@nestjs/common';
-import type { ExpandedNotification } from '../../storage/notifications/alert-references';
-import type { Notification } from '../../receivers/integration';
+import type { ExpandedNotification } from '../../../storage/notifications/alert-references';
+import type { Notification } from '../../../receivers/integration';
 import {
   isNotifiedAsFiring,
   type NotificationRecord,
   type NotifiedAlert,
-} from '../../storage/notifications/notification-record';
-import { SilenceLookup } from '../../suppression/silences/silence-lookup';
-import { ActiveDispatch } from '../active-dispatch';
-import { NotificationActions, OnCall } from '../on-call';
-import type { ClaimedDelivery } from './delivery-plan';
-import type { Delivery } from './delivery-report.service';
-import { getReceiverData } from './record-transitions';
-import { needsFallback } from './unfinished-attempts';
+} from '../../../storage/notifications/notification-record';
+import { SilenceLookup } from '../../../suppression/silences/silence-lookup';
+import { ActiveDispatch } from '../../active-dispatch';
+import { NotificationActions, OnCall } from '../../on-call';
+import type { ClaimedDelivery } from '../delivery-plan';
+import type { Delivery } from '../delivery-report.service';
+import { getReceiverData } from '../record-transitions';
+import { needsFallback } from '../unfinished-attempts';
 import { noteEndedSilences } from './was-silenced';
 
 /** Builds what an integration gets from a pending notification. */

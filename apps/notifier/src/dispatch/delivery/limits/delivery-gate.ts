@@ -12,8 +12,8 @@ import {
   type DeliveryOutcome,
   getRequestedWaitMs,
   isShortRateLimit,
-} from '../../receivers/delivery';
-import { YIELD_MS } from '../failover/failover';
+} from '../../../receivers/delivery';
+import { YIELD_MS } from '../../failover/failover';
 
 /**
  * One running delivery, which counts against its integration's concurrency limit until it leaves the `DeliveryGate`.

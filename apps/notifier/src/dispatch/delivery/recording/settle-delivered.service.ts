@@ -1,20 +1,20 @@
 import { Injectable } from '@nestjs/common';
 import type { MemberRevision } from '@tocsin/state/due-queue/due-queue';
-import { AlertStore, type AlertWrite } from '../../storage/alerts/alert-store';
-import { createSettleWrite, MAX_BATCH_WRITES } from '../../storage/alerts/plan-writes';
-import { FlushQueue } from '../../storage/notifications/due-queues';
-import { NotificationLog } from '../../storage/notifications/notification-log';
+import { AlertStore, type AlertWrite } from '../../../storage/alerts/alert-store';
+import { createSettleWrite, MAX_BATCH_WRITES } from '../../../storage/alerts/plan-writes';
+import { FlushQueue } from '../../../storage/notifications/due-queues';
+import { NotificationLog } from '../../../storage/notifications/notification-log';
 import {
   type GroupRecords,
   isNotifiedAsFiring,
   isStillDue,
   type NotificationRecord,
   type PendingNotification,
-} from '../../storage/notifications/notification-record';
-import { getLatestRecordExpiryMs, getRecordExpiryMs, planExpiry } from '../../storage/notifications/record-expiry';
-import { ActiveDispatch, listGroupIntegrations } from '../active-dispatch';
+} from '../../../storage/notifications/notification-record';
+import { getLatestRecordExpiryMs, getRecordExpiryMs, planExpiry } from '../../../storage/notifications/record-expiry';
+import { ActiveDispatch, listGroupIntegrations } from '../../active-dispatch';
 import { MicroBatch } from './micro-batch';
-import { findAlertsLeavingGroup } from './record-transitions';
+import { findAlertsLeavingGroup } from '../record-transitions';
 
 const MAX_BATCH = 128;
 

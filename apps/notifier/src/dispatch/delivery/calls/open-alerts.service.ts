@@ -1,11 +1,11 @@
 import { Injectable } from '@nestjs/common';
 import { Clock } from '@tocsin/common/time/clock';
-import { AlertStore } from '../storage/alerts/alert-store';
-import type { AlertReference } from '../storage/notifications/notification-record';
-import { ActiveDispatch } from './active-dispatch';
-import { type ClosedAlerts, findClosedAlerts } from './delivery/calls/call-content';
-import { CurrentSuppression } from './flush/current-suppression';
-import { OnCall } from './on-call';
+import { AlertStore } from '../../../storage/alerts/alert-store';
+import type { AlertReference } from '../../../storage/notifications/notification-record';
+import { ActiveDispatch } from '../../active-dispatch';
+import { type ClosedAlerts, findClosedAlerts } from './call-content';
+import { CurrentSuppression } from '../../current-suppression';
+import { OnCall } from '../../on-call';
 
 /** Checks whether the alerts of a waiting page are still firing, unsuppressed, and unacknowledged. */
 @Injectable()

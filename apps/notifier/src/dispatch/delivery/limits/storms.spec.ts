@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { anIntegration, aRoute } from '../../app/testing/a-config';
-import { IntegrationRegistry } from '../../receivers/configured.integration';
-import { encodeRecord } from '../../storage/notifications/record-codec';
-import { BUSY, DELIVERED, DeliveryFixture } from './testing/delivery-fixture';
+import { anIntegration, aRoute } from '../../../app/testing/a-config';
+import { IntegrationRegistry } from '../../../receivers/configured.integration';
+import { encodeRecord } from '../../../storage/notifications/record-codec';
+import { BUSY, DELIVERED, DeliveryFixture } from '../testing/delivery-fixture';
 
 let fixture: DeliveryFixture;
 afterEach(() => fixture.stop());

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { aStoredAlert } from '../../app/testing/an-alert';
-import { SilenceLookup } from '../../suppression/silences/silence-lookup';
-import { aMatcher, aStoredSilence } from '../../suppression/silences/testing/a-silence';
+import { aStoredAlert } from '../app/testing/an-alert';
+import { SilenceLookup } from '../suppression/silences/silence-lookup';
+import { aMatcher, aStoredSilence } from '../suppression/silences/testing/a-silence';
 import { CurrentSuppression } from './current-suppression';
 
 describe('CurrentSuppression', () => {

@@ -1,10 +1,10 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import type { RouteSpec } from '../../routing/route';
-import type { DeliveryLimits, DeliveryOutcome } from '../../receivers/delivery';
-import type { Integration, Notification } from '../../receivers/integration';
-import { NO_RECORD, type PendingNotification } from '../../storage/notifications/notification-record';
+import type { RouteSpec } from '../../../routing/route';
+import type { DeliveryLimits, DeliveryOutcome } from '../../../receivers/delivery';
+import type { Integration, Notification } from '../../../receivers/integration';
+import { NO_RECORD, type PendingNotification } from '../../../storage/notifications/notification-record';
 import { getDeliveryDueMs } from './delivery-order';
-import { BUSY, DELIVERED, DeliveryFixture } from './testing/delivery-fixture';
+import { BUSY, DELIVERED, DeliveryFixture } from '../testing/delivery-fixture';
 
 const KEY = 'team/webhook/0';
 

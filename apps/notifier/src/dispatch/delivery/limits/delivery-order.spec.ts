@@ -1,17 +1,17 @@
 import { SEVERITIES } from '@tocsin/labels/severity';
 import { once } from 'node:events';
 import { afterEach, describe, expect, it } from 'vitest';
-import { aRoute } from '../../app/testing/a-config';
-import type { RouteSpec } from '../../routing/route';
-import type { DeliveryLimits, DeliveryOutcome } from '../../receivers/delivery';
-import type { Notification } from '../../receivers/integration';
+import { aRoute } from '../../../app/testing/a-config';
+import type { RouteSpec } from '../../../routing/route';
+import type { DeliveryLimits, DeliveryOutcome } from '../../../receivers/delivery';
+import type { Notification } from '../../../receivers/integration';
 import {
   NO_RECORD,
   type NotificationRecord,
   type PendingNotification,
-} from '../../storage/notifications/notification-record';
+} from '../../../storage/notifications/notification-record';
 import { getCallDueMs, getDeliveryDueMs, getFloodPlace } from './delivery-order';
-import { BUSY, DELIVERED, DeliveryFixture } from './testing/delivery-fixture';
+import { BUSY, DELIVERED, DeliveryFixture } from '../testing/delivery-fixture';
 
 describe('getFloodPlace', () => {
   const counts: Record<string, number> = { Flood: 3_000, AlsoFlood: 3_000, Rare: 10 };

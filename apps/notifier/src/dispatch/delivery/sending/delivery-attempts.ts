@@ -1,6 +1,6 @@
 import type { Clock } from '@tocsin/common/time/clock';
-import type { DeliveryOutcome } from '../../receivers/delivery';
-import type { Integration, Notification, OnRequest, OnResponse } from '../../receivers/integration';
+import type { DeliveryOutcome } from '../../../receivers/delivery';
+import type { Integration, Notification, OnRequest, OnResponse } from '../../../receivers/integration';
 
 /** Runs delivery attempts with a timeout, and can cancel those in progress. */
 export class DeliveryAttempts {

@@ -2,15 +2,15 @@ import { Injectable } from '@nestjs/common';
 import { isUntilResolved } from '@tocsin/api/silences';
 import { getOrAdd, unique } from '@tocsin/common/collections';
 import { labelValue } from '@tocsin/labels/label-set';
-import { AlertStore, type AlertView } from '../../storage/alerts/alert-store';
-import type { SuppressionNote } from '../../storage/notifications/notification-record';
-import type { MutedRoute, SuppressedBy, Suppression } from '../../suppression/suppression';
-import { findLongestSilence, isAcknowledgingSilence, type StoredSilence } from '../../suppression/silences/silence';
-import { SilenceLookup } from '../../suppression/silences/silence-lookup';
-import { UntilResolvedCheck } from '../../suppression/silences/until-resolved';
-import { findMuteEndMs, MAX_MUTE_MS } from '../../suppression/time-intervals/interval-spans';
-import { findTimeMute } from '../../suppression/time-intervals/time-interval';
-import { ActiveDispatch } from '../active-dispatch';
+import { AlertStore, type AlertView } from '../storage/alerts/alert-store';
+import type { SuppressionNote } from '../storage/notifications/notification-record';
+import type { MutedRoute, SuppressedBy, Suppression } from '../suppression/suppression';
+import { findLongestSilence, isAcknowledgingSilence, type StoredSilence } from '../suppression/silences/silence';
+import { SilenceLookup } from '../suppression/silences/silence-lookup';
+import { UntilResolvedCheck } from '../suppression/silences/until-resolved';
+import { findMuteEndMs, MAX_MUTE_MS } from '../suppression/time-intervals/interval-spans';
+import { findTimeMute } from '../suppression/time-intervals/time-interval';
+import { ActiveDispatch } from './active-dispatch';
 
 const NO_SILENCES: readonly string[] = [];
 

@@ -1,18 +1,18 @@
 import { Injectable } from '@nestjs/common';
 import { Clock } from '@tocsin/common/time/clock';
 import type { LeasedClaim } from '@tocsin/state/due-queue/due-runner';
-import type { ExpandedNotification } from '../../storage/notifications/alert-references';
-import { type FailedOutcome, getDeliveryDeadlineMs, isShortRateLimit } from '../../receivers/delivery';
-import { DeliveryQueue } from '../../storage/notifications/due-queues';
-import { isNotifiedAsFiring, type NotificationRecord } from '../../storage/notifications/notification-record';
-import { ActiveDispatch } from '../active-dispatch';
-import { decideFailover, type FailoverDecision } from '../failover/failover';
-import { Peers } from '../failover/peers';
-import type { ClaimedDelivery } from './delivery-plan';
-import { DeliveryGates } from './delivery-gates.service';
-import { getCallDueMs, getDeliveryDueMs, getFloodPlace } from './delivery-order';
-import { applyFailover, applyFailure, setFailover } from './record-transitions';
-import { clearUnfinished, needsFallback } from './unfinished-attempts';
+import type { ExpandedNotification } from '../../../storage/notifications/alert-references';
+import { type FailedOutcome, getDeliveryDeadlineMs, isShortRateLimit } from '../../../receivers/delivery';
+import { DeliveryQueue } from '../../../storage/notifications/due-queues';
+import { isNotifiedAsFiring, type NotificationRecord } from '../../../storage/notifications/notification-record';
+import { ActiveDispatch } from '../../active-dispatch';
+import { decideFailover, type FailoverDecision } from '../../failover/failover';
+import { Peers } from '../../failover/peers';
+import type { ClaimedDelivery } from '../delivery-plan';
+import { DeliveryGates } from '../limits/delivery-gates.service';
+import { getCallDueMs, getDeliveryDueMs, getFloodPlace } from '../limits/delivery-order';
+import { applyFailover, applyFailure, setFailover } from '../record-transitions';
+import { clearUnfinished, needsFallback } from '../unfinished-attempts';
 import { WaitingRetries } from './waiting-retries.task';
 
 /** The source of randomness for the backoff. */
