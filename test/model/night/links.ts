@@ -21,7 +21,7 @@ export class NightLinks {
 
   /** Returns the tokens of a page, as `NotificationActionsService` does. Updates get none, because no one uses them. */
   createActions({ integration: { receiver }, groupId, pending }: Delivery): Pick<Notification, 'buttons'> {
-    if (pending.loudness !== 'call') return {};
+    if (pending.loudness !== 'page') return {};
     const { decidedAtMs } = pending;
     const firing = pending.alerts.filter(isNotifiedAsFiring);
     const id = this.linkedAlerts.remember(firing.map(({ fingerprint }) => fingerprint));

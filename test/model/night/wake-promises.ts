@@ -113,8 +113,8 @@ export function getPagedMs(facts: Facts, pages: readonly Sent[], page: Sent): nu
     !pages.some((one) => one.contact === contact && one.atMs >= start.fromMs && one.atMs < decidedMs);
   if (afterMs > 0 && isAtDelayEnd) return decidedMs;
   const recordedMs = facts.played.history.events.flatMap(({ integration, detail = {} }) => {
-    const calledAtMs = integration === contact && detail['sequence'] === sequence ? detail['calledAtMs'] : undefined;
-    return typeof calledAtMs === 'number' ? [calledAtMs - START_MS] : [];
+    const pagedAtMs = integration === contact && detail['sequence'] === sequence ? detail['calledAtMs'] : undefined;
+    return typeof pagedAtMs === 'number' ? [pagedAtMs - START_MS] : [];
   });
   return Math.min(decidedMs, ...recordedMs);
 }

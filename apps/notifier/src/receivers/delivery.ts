@@ -56,8 +56,8 @@ export function shareLimits(limits: DeliveryLimits, notifiers: number): Delivery
  * `GateState.fullAtMs`.
  */
 export function isPageQueued({ pending }: NotificationRecord, limits: DeliveryLimits, fullAtMs = -Infinity): boolean {
-  if (pending?.calledAtMs === undefined || !isUntried(pending)) return false;
-  return limits.rate !== null || limits.maxInFlight !== null || fullAtMs >= pending.calledAtMs;
+  if (pending?.pagedAtMs === undefined || !isUntried(pending)) return false;
+  return limits.rate !== null || limits.maxInFlight !== null || fullAtMs >= pending.pagedAtMs;
 }
 
 /** Returns when a notification that is decided at `nowMs` counts as failed if it is still undelivered, in epoch ms. */

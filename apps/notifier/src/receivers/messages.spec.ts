@@ -48,7 +48,7 @@ const pair = workers.slice(0, 2);
 const ended = aPod('worker-0', { endsAtMs: END_MS });
 const lost = { annotations: { tocsin_no_data: 'target db1:9100 is down' } };
 const acknowledgement = { by: 'alice', atMs: END_MS, note: 'deleting old backups', untilMs: null };
-const page = { isForPerson: true, loudness: 'call', why: 'You are on call for db.', links } as const;
+const page = { isForPerson: true, loudness: 'page', why: 'You are on call for db.', links } as const;
 
 const SITUATIONS = {
   page: about([disk], page),

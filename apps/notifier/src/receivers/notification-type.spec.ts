@@ -29,13 +29,13 @@ describe('.NotificationType in templates', () => {
   const previous = { sequence: 1, atMs: 1, firing: ['a'], resolved: [], acknowledged: { a: 1 } };
   it.each<[string, Partial<Notification>]>([
     ['page', { reason: 'new alerts added', alerts: [taken, free] }],
-    ['page', { reason: 'not acknowledged', loudness: 'call' }],
-    ['page', { reason: 'repeat interval elapsed', loudness: 'call' }],
+    ['page', { reason: 'not acknowledged', loudness: 'page' }],
+    ['page', { reason: 'repeat interval elapsed', loudness: 'page' }],
     ['update', { reason: 'repeat interval elapsed' }],
     ['update', { reason: 'new alerts added', loudness: 'quiet' }],
     ['update', { reason: 'new alerts added', alerts: [taken] }],
     ['acknowledged', acknowledged],
-    ['unacknowledged', { reason: 'not acknowledged', loudness: 'call', previous }],
+    ['unacknowledged', { reason: 'not acknowledged', loudness: 'page', previous }],
     ['unacknowledged', { reason: 'some alerts resolved', previous }],
     ['resolved', { reason: 'all alerts resolved', alerts: [{ ...free, endsAtMs: 1 }] }],
     ['unknown', { reason: 'no data', alerts: [{ ...free, endsAtMs: 1 }] }],

@@ -1,15 +1,13 @@
 import { chunk } from '@tocsin/common/collections';
 import { readHeapLimitBytes } from '@tocsin/common/lifecycle/heap';
 import type { Log } from '@tocsin/common/log/log';
-import { parseStored } from '@tocsin/common/stored.schema';
-import * as z from 'zod';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { RedisClient } from '@tocsin/state/redis/lua-command.loader';
 import { getOldestKeptId } from '@tocsin/state/redis/oldest-kept-id';
 import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
 import type { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
 import type { NotificationLog } from '../../storage/notifications/notification-log';
-import { recordWithoutPending } from '../../storage/notifications/record-codec';
+import { decodeStreamEntry, encodeStreamEntry } from '../../storage/notifications/record-codec';
 import { getMaxEmptyGroups } from '../../storage/notifications/record-expiry';
 import { BLOCK_MS, getStreamField, RedisStream } from '../../storage/shared-rows/redis-stream';
 import { withoutPending } from '../replica/merge-records';
@@ -25,9 +23,6 @@ const RETRY_MS = 1_000;
 const MAX_GROUPS = 128;
 /** The interval at which ended groups are removed from the in-memory copy of the notification log, ms. */
 const PRUNE_INTERVAL_MS = 3_600_000;
-
-/** The shape of a stream entry: a list of `[groupId, integration, record]`. */
-const streamedRecords = z.array(z.tuple([z.string(), z.string(), recordWithoutPending]));
 
 interface NotificationStreamOptions {
   readonly redis: RedisClient;
@@ -46,8 +41,8 @@ interface NotificationStreamOptions {
 export function createNotificationPublisher({ redis, keys, instance }: Omit<NotificationStreamOptions, 'clock'>) {
   let newest: string | null = null;
   return (notified: readonly ReplicatedRecord[]): void => {
-    const records = notified.map(({ groupId, integration, record }) => [groupId, integration, withoutPending(record)]);
-    const fields = ['writer', instance, 'records', JSON.stringify(records)];
+    const records = notified.map((entry) => ({ ...entry, record: withoutPending(entry.record) }));
+    const fields = ['writer', instance, 'records', encodeStreamEntry(records)];
     redis
       .xadd(keys.deliveredNotifications(), 'MINID', '~', getOldestKeptId(newest, KEPT_MS), '*', ...fields)
       .then((id) => (newest = id))
@@ -139,10 +134,8 @@ export class RedisNotificationFollower {
     const { instance, replica, unreadable } = this.options;
     if (getStreamField(fields, 'writer') === instance) return;
     const records = unreadable.read('delivered-notifications', id, () =>
-      parseStored(getStreamField(fields, 'records'), streamedRecords),
+      decodeStreamEntry(getStreamField(fields, 'records')),
     );
-    for (const [groupId, integration, record] of records ?? []) {
-      replica.put({ groupId, integration, record });
-    }
+    for (const record of records ?? []) replica.put(record);
   }
 }

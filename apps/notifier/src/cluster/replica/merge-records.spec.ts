@@ -36,8 +36,8 @@ const pending = (decidedAtMs: number, sequence: number): PendingNotification => 
   },
 });
 
-const escalationWith = (called: Record<string, number>): Escalation => {
-  const pages = Object.entries(called).map(([name, atMs]) => [name, { atMs, outcome: null }]);
+const escalationWith = (pagedAtMs: Record<string, number>): Escalation => {
+  const pages = Object.entries(pagedAtMs).map(([name, atMs]) => [name, { atMs, outcome: null }]);
   return { startMs: 1, step: null, pages: Object.fromEntries(pages) };
 };
 
@@ -73,7 +73,7 @@ describe('mergeRecords', () => {
       record({ lastNotified: notified(11, 1) }),
     ],
     [
-      'takes the later escalation, with the last call of each person',
+      'takes the later escalation, with the last page of each person',
       record({ sequence: 5, escalation: escalationWith({ alice: 5, bob: 4 }) }),
       record({ sequence: 8, escalation: escalationWith({ alice: 1, carol: 8 }) }),
       record({ sequence: 8, escalation: escalationWith({ alice: 5, bob: 4, carol: 8 }) }),
@@ -227,7 +227,7 @@ describe('cancelIfOutdated', () => {
   it.each<[string, PendingNotification | null, NotificationRecord | null]>([
     ['cancels a notification from before outage mode', pending(9, 9), record({ isCancelled: true })],
     ['keeps a notification that another notifier has decided on since', pending(11, 11), null],
-    ['keeps a page', { ...pending(9, 9), calledAtMs: 9 }, null],
+    ['keeps a page', { ...pending(9, 9), pagedAtMs: 9 }, null],
     ['keeps a record without a pending notification', null, null],
   ])('%s', (_, stored, expected) => expect(cancelIfOutdated(record({ pending: stored }), 10)).toEqual(expected));
 });

@@ -225,7 +225,7 @@ export class DeliveryReportService {
     message: string,
     detail: ValueMap,
   ): void {
-    const { reason, sequence, group, loudness, calledAtMs } = pending;
+    const { reason, sequence, group, loudness, pagedAtMs } = pending;
     this.timeline.record({
       atMs,
       kind,
@@ -240,7 +240,8 @@ export class DeliveryReportService {
         sequence,
         groupLabels: group.groupLabels,
         ...(messageId !== undefined && { messageId }),
-        ...(loudness === 'call' && { calledAtMs }),
+        // The API shows this detail, so it keeps its released name.
+        ...(loudness === 'page' && { calledAtMs: pagedAtMs }),
         ...(group.receiver !== integration.receiver && { groupReceiver: group.receiver }),
         ...detail,
       },

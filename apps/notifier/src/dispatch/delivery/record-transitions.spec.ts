@@ -84,9 +84,9 @@ describe('decideDeliveryStep', () => {
     expect(stepFor(unreported, {})).toBe('send');
     expect(stepFor(unreported, { acknowledged: { a: NOW - 30 } })).toBe('send');
     expect(stepFor(unreported, { acknowledged: { a: NOW - 20 } })).toBe('superseded');
-    const call = { reason: 'not acknowledged', calledAtMs: NOW - 10 } as const;
-    expect(stepFor(call, {})).toBe('send');
-    expect(stepFor(call, { calledAtMs: NOW - 10 })).toBe('superseded');
+    const page = { reason: 'not acknowledged', pagedAtMs: NOW - 10 } as const;
+    expect(stepFor(page, {})).toBe('send');
+    expect(stepFor(page, { pagedAtMs: NOW - 10 })).toBe('superseded');
     const end = { reason: 'not acknowledged', acknowledged: { a: null } } as const;
     expect(stepFor(end, { atMs: NOW, acknowledged: { a: NOW - 20 } })).toBe('send');
     expect(stepFor(end, {})).toBe('superseded');
@@ -143,7 +143,7 @@ describe('decideDeliveryStep', () => {
   });
 
   it.each([
-    ['sends a page that waited for a limit', { calledAtMs: NOW }, 'send'],
+    ['sends a page that waited for a limit', { pagedAtMs: NOW }, 'send'],
     ['drops any other notification', {}, 'interrupted'],
   ])('%s if the notifier started after its deadline', (_, changes, kind) => {
     const record = recordWith({ ...pendingOf(2, notifiedAlert('a')), ...changes });

@@ -64,11 +64,11 @@ export function decideDeliveryStep(
   const { repeatIntervalMs } = pending.group;
   const input = { firing, resolved, sendResolved, repeatIntervalMs, nowMs: decidedAtMs, onMuted };
   const usual = decideNotification(lastNotified, input);
-  const isOnCall = (pending.acknowledged ?? pending.acknowledgement ?? pending.calledAtMs) !== undefined;
+  const isOnCall = (pending.acknowledged ?? pending.acknowledgement ?? pending.pagedAtMs) !== undefined;
   const verdict = isOnCall ? withOnCall(usual, pending, lastNotified) : usual;
   if (verdict === 'none') return { kind: 'superseded', next: { ...record, pending: null } };
   // A page can wait for a limit beyond its deadline, so a notifier that has just started must leave it in the queue.
-  const isQueuedPage = pending.calledAtMs !== undefined && wasDelayedByRateLimit(pending, heldBackUntilMs);
+  const isQueuedPage = pending.pagedAtMs !== undefined && wasDelayedByRateLimit(pending, heldBackUntilMs);
   if (isInterrupted(pending, startedAtMs, nowMs) && !isQueuedPage)
     return { kind: 'interrupted', next: { ...record, pending: null }, pending };
   // Each notifier gets its request in the first round. Otherwise, the next flush could start with a broken one again.
@@ -135,7 +135,7 @@ function onlyThese(alerts: readonly NotifiedAlert[], wanted: ReadonlySet<Notifie
  */
 function withOnCall(
   verdict: ReturnType<typeof decideNotification>,
-  { reason, acknowledgement, acknowledged = {}, calledAtMs }: PendingNotification,
+  { reason, acknowledgement, acknowledged = {}, pagedAtMs }: PendingNotification,
   lastNotified: DeliveredNotification | null,
 ): ReturnType<typeof decideNotification> {
   const known = lastNotified?.acknowledged ?? {};
@@ -144,7 +144,7 @@ function withOnCall(
     hasUnreported: acknowledgement !== undefined && reported.some(([name, atMs]) => known[name] !== atMs),
     isOutdated: reported.some(([name, atMs]) => atMs === null && known[name] !== undefined),
   });
-  if (decided === 'none' && calledAtMs !== undefined && calledAtMs !== lastNotified?.calledAtMs) return reason;
+  if (decided === 'none' && pagedAtMs !== undefined && pagedAtMs !== lastNotified?.pagedAtMs) return reason;
   return decided === 'repeat interval elapsed' && acknowledgement !== undefined ? 'none' : decided;
 }
 
@@ -361,7 +361,7 @@ function toDeliveredNotification(
   nowMs: number,
   receiverData: ReceiverData,
 ): DeliveredNotification {
-  const { sequence, reason, alerts, calledAtMs = previous?.calledAtMs } = delivered;
+  const { sequence, reason, alerts, pagedAtMs = previous?.pagedAtMs } = delivered;
   const isAcknowledgement = reason === 'acknowledged';
   // After a timeout with no data, the receiver's incident stays open and acknowledged.
   const isLeftOpen = reason === 'no data' && !alerts.some(isNotifiedAsFiring);
@@ -370,7 +370,7 @@ function toDeliveredNotification(
     sequence,
     atMs: nowMs,
     ...(acknowledged && { acknowledged }),
-    ...(calledAtMs !== undefined && { calledAtMs }),
+    ...(pagedAtMs !== undefined && { pagedAtMs }),
     ...(hasEntries(receiverData) && { receiverData }),
   };
   // An acknowledgement update doesn't change which alerts the receiver knows as firing.

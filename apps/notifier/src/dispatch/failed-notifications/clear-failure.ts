@@ -13,7 +13,7 @@ import { type NotificationRecord, openFingerprints } from '../../storage/notific
 export function clearFailure(record: NotificationRecord, alerts: AlertView, nowMs: number): NotificationRecord {
   const cleared = { ...record, lastFailed: null };
   const { lastNotified } = record;
-  if (lastNotified?.calledAtMs === undefined) return cleared;
+  if (lastNotified?.pagedAtMs === undefined) return cleared;
   const firing = lastNotified.firing.filter((fingerprint) => {
     const alert = alerts.get(fingerprint);
     return alert !== undefined && !isResolved(alert, nowMs) && alert.startsAtMs <= lastNotified.atMs;

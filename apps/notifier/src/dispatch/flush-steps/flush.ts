@@ -44,7 +44,7 @@ export interface FlushState {
 /** The optional fields that a `NotificationDraft` passes on to its `PendingNotification`. */
 type DraftNotificationFields = {
   readonly [
-    Name in 'withheld' | 'suppression' | 'acknowledgement' | 'acknowledged' | 'loudness' | 'why' | 'calledAtMs'
+    Name in 'withheld' | 'suppression' | 'acknowledgement' | 'acknowledged' | 'loudness' | 'why' | 'pagedAtMs'
   ]?: PendingNotification<NotifiedAlert>[Name] | undefined;
 };
 

@@ -251,32 +251,32 @@ describe('decideFlush', () => {
 
 describe('decideFlush, while a page is being sent', () => {
   const key = 'alice/ntfy/0';
-  const calledAtMs = NOW - 10_000;
+  const pagedAtMs = NOW - 10_000;
   const escalation: Escalation = {
-    startMs: calledAtMs,
-    step: { afterMs: 0, atMs: calledAtMs },
-    pages: { alice: { atMs: calledAtMs, outcome: null } },
+    startMs: pagedAtMs,
+    step: { afterMs: 0, atMs: pagedAtMs },
+    pages: { alice: { atMs: pagedAtMs, outcome: null } },
   };
   const policy = buildPolicy([{ afterMs: 0, people: ['alice'], receivers: [], schedules: [] }], ONCE, null);
-  const call: PendingNotification = {
+  const page: PendingNotification = {
     ...pendingWith(0),
     alerts: [buildNotifiedAlert(stored('a'), NOW)],
-    loudness: 'call',
-    calledAtMs,
+    loudness: 'page',
+    pagedAtMs,
   };
   const decideFor = (...members: StoredAlert[]) =>
     decide(members, null, {
       onCall: new OnCallGroup(policy),
       escalation,
       integrations: [integration({ key, receiver: 'alice', isOwn: false })],
-      records: new Map([[key, { ...NO_RECORD, revision: 3, sequence: 51, pending: call }]]),
+      records: new Map([[key, { ...NO_RECORD, revision: 3, sequence: 51, pending: page }]]),
     }).changes.find((change) => change.integration === key);
 
   it('leaves it alone', () => expect(decideFor(stored('a'))).toBeUndefined());
 
   it('replaces it only with a page, with the alerts that have joined', () => {
     const pending = decideFor(stored('a'), stored('b'))?.record.pending;
-    expect(pending).toMatchObject({ loudness: 'call', calledAtMs });
+    expect(pending).toMatchObject({ loudness: 'page', pagedAtMs });
     expect(pending?.alerts.map(({ fingerprint }) => fingerprint)).toEqual(['a', 'b']);
   });
 

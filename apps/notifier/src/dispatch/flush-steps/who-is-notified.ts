@@ -168,7 +168,7 @@ function applyDraft(
 ): NotificationRecord {
   const { nowMs, group, groupIntervalMs } = context;
   const { integration, record, verdict, firing, resolved, alerts, withheld, suppression } = draft;
-  const { acknowledgement, acknowledged, loudness = 'quiet', why, calledAtMs } = draft;
+  const { acknowledgement, acknowledged, loudness = 'quiet', why, pagedAtMs } = draft;
   const { sendResolved, limits, onMuted, isOwn, ignoresAcknowledgements } = integration;
   if (draft.keepsPending) return record;
   const hadPending = record.pending !== null;
@@ -214,7 +214,7 @@ function applyDraft(
     // The group's own receiver keeps its configured priority, unless it is paged because everyone else is unreachable.
     ...((!isOwn || draft.loudness) && { loudness }),
     ...(why && { why }),
-    ...(calledAtMs !== undefined && { calledAtMs }),
+    ...(pagedAtMs !== undefined && { pagedAtMs }),
     group,
   };
   return { ...base, sequence, pending: toStored(pending), isCancelled: false };

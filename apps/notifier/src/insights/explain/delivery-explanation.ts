@@ -164,12 +164,15 @@ function earlierText(earlier: FailedNotification['earlier'] | null): Sentence {
  * Returns a sentence on who was paged and who is next, with a leading space. It is the same for the whole group, so it
  * is returned only for the last paged integration and is empty for the others.
  */
-export function describePages({ group: { called, pages, integrations }, integration }: DeliverySubject): Sentence {
+export function describePages({
+  group: { escalationText, pages, integrations },
+  integration,
+}: DeliverySubject): Sentence {
   const names = new Set(pages.flatMap(({ name, state }) => (state === 'next' ? [] : name)));
   const last = integrations.findLast(
     ({ receiver, isOwn, isOffDuty, firstPage }) => !isOwn && !isOffDuty && firstPage === null && names.has(receiver),
   );
-  return called.length > 0 && last === integration ? sentence` ${called}.` : [];
+  return escalationText.length > 0 && last === integration ? sentence` ${escalationText}.` : [];
 }
 
 function nextNotification(subject: DeliverySubject): Sentence {

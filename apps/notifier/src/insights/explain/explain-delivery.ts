@@ -181,9 +181,9 @@ function explainFiringAlert(subject: DeliverySubject): DeliveryExplanation {
   if (!isNotified && integration.isOffDuty) {
     return asNotSent`Not notified: ${integration.receiver} is not on call now.`;
   }
-  const wasEverPaged = integration.isOwn || last?.calledAtMs !== undefined;
-  if (!isNotified && !wasEverPaged && group.called.length > 0) {
-    return asFailing`Not notified: ${group.called}.`;
+  const wasEverPaged = integration.isOwn || last?.pagedAtMs !== undefined;
+  if (!isNotified && !wasEverPaged && group.escalationText.length > 0) {
+    return asFailing`Not notified: ${group.escalationText}.`;
   }
   if (!isNotified) return explainWaitForFlush(group, nowMs);
   if (integration.isBeyondMaxAlerts) return explainMaxAlerts(integration, last);
@@ -192,7 +192,7 @@ function explainFiringAlert(subject: DeliverySubject): DeliveryExplanation {
   if (acknowledgement !== null && isKnown) {
     return asNotified`Notified. No repeats, because it was ${acknowledgedText(acknowledgement)}.`;
   }
-  const wasPaged = !integration.isOwn && !integration.isOffDuty && group.called.length > 0;
+  const wasPaged = !integration.isOwn && !integration.isOffDuty && group.escalationText.length > 0;
   const next = wasPaged ? describePages(subject) : sentence` ${describeNextNotification(subject)}`;
   return asNotified`Notified ${sentText(last)}.${next}`;
 }

@@ -89,7 +89,7 @@ const explanation: Explanation = {
       exists: true,
       acknowledgement: null,
       isStillSent: true,
-      called: [],
+      escalationText: [],
       pages: [],
       effect: 'notifies',
       paging: null,

@@ -1,6 +1,6 @@
 import type * as api from '@tocsin/api/explanation';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import type { NotifiedAlert } from '../../storage/notifications/notification-record';
+import { type NotifiedAlert, RELEASED_LOUDNESS } from '../../storage/notifications/notification-record';
 import { toEventJson } from '../../storage/timeline/event-json';
 import type { SimulatedNotification, Simulation } from './simulation/simulation';
 
@@ -22,7 +22,7 @@ function notificationJson(notification: SimulatedNotification): api.SimulatedNot
     integration,
     status,
     reason,
-    ...(loudness && { loudness }),
+    ...(loudness && { loudness: RELEASED_LOUDNESS[loudness] }),
     groupKey,
     groupLabels,
     alerts: alerts.map(alertJson),

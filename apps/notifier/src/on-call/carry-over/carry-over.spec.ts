@@ -20,7 +20,7 @@ function pagedGroup(firing: readonly string[], page: Page): GroupRecords {
   const escalation = { startMs: atMs, step: { afterMs: 0, atMs }, pages: { alice: page } };
   return new Map<string, NotificationRecord>([
     [ESCALATION, { ...NO_RECORD, escalation }],
-    [alice.key, { ...NO_RECORD, lastNotified: { sequence: atMs, atMs, calledAtMs: atMs, firing, resolved: [] } }],
+    [alice.key, { ...NO_RECORD, lastNotified: { sequence: atMs, atMs, pagedAtMs: atMs, firing, resolved: [] } }],
   ]);
 }
 

@@ -143,14 +143,14 @@ function continueContact(
   const latest = parts.reduce((a, b) => (b.sequence > a.sequence ? b : a));
   const acknowledged = parts.flatMap((part) => Object.entries(part.acknowledged ?? {}));
   // A later page of an escalation that is over must not count for one that continues.
-  const calledAtMs = findMax(selectRunning(sources), ({ records }) => records.get(key)?.lastNotified?.calledAtMs ?? 0);
+  const pagedAtMs = findMax(selectRunning(sources), ({ records }) => records.get(key)?.lastNotified?.pagedAtMs ?? 0);
   const lastNotified: DeliveredNotification = {
     ...latest,
     // Other notifiers update their in-memory copy of the last notification only if the new one has a later time.
     atMs: Math.max(latest.atMs, (current.lastNotified?.atMs ?? 0) + 1),
     firing: unique(parts.flatMap(({ firing }) => firing)),
     open: unique(parts.flatMap(openFingerprints)),
-    ...(calledAtMs > 0 && { calledAtMs }),
+    ...(pagedAtMs > 0 && { pagedAtMs }),
     ...(acknowledged.length > 0 && { acknowledged: Object.fromEntries(acknowledged) }),
   };
   return { ...current, sequence: Math.max(current.sequence, latest.sequence), lastNotified };

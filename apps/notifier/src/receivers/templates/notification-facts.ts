@@ -69,9 +69,9 @@ export class NotificationFacts {
       (one) => !one.acknowledgedBy && previous?.acknowledged?.[one.fingerprint],
     );
     // Later steps of an escalation policy also page with the reason `not acknowledged`.
-    if (!hasNew && (wasUnacknowledged || (reason === 'not acknowledged' && loudness !== 'call')))
+    if (!hasNew && (wasUnacknowledged || (reason === 'not acknowledged' && loudness !== 'page')))
       return 'unacknowledged';
-    return loudness === 'call' || (hasNew && !this.isQuiet) ? 'page' : 'update';
+    return loudness === 'page' || (hasNew && !this.isQuiet) ? 'page' : 'update';
   }
 
   private get isAcknowledgement(): boolean {

@@ -33,7 +33,7 @@ export interface Escalation {
 /** A page to one person or receiver, through all of their contact methods. */
 export interface Page {
   /**
-   * When a flush decided to send it, epoch ms. This also identifies the page in notification records, as `calledAtMs`.
+   * When a flush decided to send it, epoch ms. This also identifies the page in notification records, as `pagedAtMs`.
    */
   readonly atMs: number;
   /** When the person was first paged in this escalation, epoch ms. Absent if this is that page. */

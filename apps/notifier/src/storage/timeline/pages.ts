@@ -59,9 +59,9 @@ export function listDeliveredPages(events: Iterable<TimelineEvent>, isPerson: Pe
 export function toDeliveredPage(event: TimelineEvent, isPerson: PersonTest): DeliveredPage | null {
   if (!isDeliveredNotification(event)) return null;
   const { receiver = '', group = '', integration = '' } = event;
-  const { calledAtMs, reason, sequence } = event.detail ?? {};
+  const { calledAtMs: pagedAtMs, reason, sequence } = event.detail ?? {};
   const toPage = (atMs: number) => ({ atMs, receiver, group, fingerprints: listNotifiedAsFiring(event) });
-  if (typeof calledAtMs === 'number' && isPerson(receiver)) return toPage(calledAtMs);
+  if (typeof pagedAtMs === 'number' && isPerson(receiver)) return toPage(pagedAtMs);
   if (reason !== 'first notification' || !PAGING_SERVICE.test(integration)) return null;
   // A notification's sequence number doubles as the time of its flush.
   return toPage(typeof sequence === 'number' ? sequence : event.atMs);

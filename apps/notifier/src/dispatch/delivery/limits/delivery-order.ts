@@ -155,7 +155,7 @@ function getOffsetMs(record: NotificationRecord, rank: number, flood: FloodPlace
 
 /** Returns whether the pending notification is a page, or a group's first notification that has never failed. */
 function isPageOrFirst({ pending, lastFailed }: NotificationRecord): boolean {
-  if (pending?.loudness === 'call') return true;
+  if (pending?.loudness === 'page') return true;
   return pending?.reason === 'first notification' && pending.attempts === 0 && lastFailed === null;
 }
 

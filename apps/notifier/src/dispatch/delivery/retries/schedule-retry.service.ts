@@ -124,7 +124,7 @@ export class ScheduleRetryService {
     retryAtMs: number | null,
     placeMs: number,
   ): number | null {
-    if (retryAtMs === null || record.pending?.loudness !== 'call') return retryAtMs;
+    if (retryAtMs === null || record.pending?.loudness !== 'page') return retryAtMs;
     const limitedUntilMs = this.gates.state(key)?.rateLimitedUntilMs ?? -Infinity;
     return limitedUntilMs >= retryAtMs ? placeMs : retryAtMs;
   }

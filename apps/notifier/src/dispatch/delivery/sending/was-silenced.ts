@@ -18,11 +18,11 @@ export function noteEndedSilences(
   onCall: GroupOnCall,
 ): Pick<Notification, 'why' | 'wasSilenced'> {
   if (silences.isEmpty || pending.acknowledgement !== undefined) return {};
-  const { decidedAtMs, calledAtMs, why = '' } = pending;
+  const { decidedAtMs, pagedAtMs, why = '' } = pending;
   const findEnded = ({ labels, startsAtMs }: NotifiedAlert) =>
     silences.findLastEnded(labels, Math.max(startsAtMs, previous?.atMs ?? 0), decidedAtMs);
   const zone = onCall.findZone(integration.receiver, decidedAtMs);
   const text = describeEndedSilences(pending.alerts, findEnded, zone, decidedAtMs);
   if (text === '') return {};
-  return calledAtMs === undefined ? { wasSilenced: text } : { why: `${why} ${text}`.trim() };
+  return pagedAtMs === undefined ? { wasSilenced: text } : { why: `${why} ${text}`.trim() };
 }

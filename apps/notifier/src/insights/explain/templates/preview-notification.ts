@@ -110,7 +110,7 @@ function describePage({ people, schedules }: NotifierConfig, facts: Notification
   const schedule = schedules.find((one) => listSchedulePeople(one).includes(facts.receiver));
   const personal = { isForPerson: true as const, ...(schedule && { timeZone: schedule.zone.name }) };
   if (facts.status === 'resolved') return { ...personal, loudness: 'quiet' };
-  return { ...personal, loudness: 'call', ...(schedule && { why: `You are on call for ${schedule.name}.` }) };
+  return { ...personal, loudness: 'page', ...(schedule && { why: `You are on call for ${schedule.name}.` }) };
 }
 
 /** Follows `NotificationActionsService`, for a notifier that has an external URL. */

@@ -192,7 +192,7 @@ describe('buildNtfyMessage', () => {
 
   it.each<[string, Partial<Notification>, number]>([
     ['as configured', {}, 5],
-    ['as configured for a call', { loudness: 'call' }, 5],
+    ['as configured for a page', { loudness: 'page' }, 5],
     ['low for quiet news', { loudness: 'quiet' }, 2],
     ['low for quiet news in a fallback message', { loudness: 'quiet', useFallback: true }, 2],
   ])('has a priority that is %s', (_, notification, priority) => {

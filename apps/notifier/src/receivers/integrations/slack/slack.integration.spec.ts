@@ -264,7 +264,7 @@ describe('buildSlackMessage', () => {
   const acknowledgement = { by: 'bob', atMs: 0, note: '', untilMs: null };
   const partly = { ...acknowledgement, unacknowledged: [aNotifiedAlert()] };
   it.each<[string, Partial<Notification>, pretext: string | undefined, color: string]>([
-    ['a call', { loudness: 'call' }, '<!channel>', 'danger'],
+    ['a page', { loudness: 'page' }, '<!channel>', 'danger'],
     ['quiet news', { loudness: 'quiet' }, '<!channel>', 'danger'],
     ['an acknowledgement', { loudness: 'quiet', acknowledgement }, undefined, '#439fe0'],
     ['an acknowledgement of some alerts', { loudness: 'quiet', acknowledgement: partly }, undefined, 'danger'],

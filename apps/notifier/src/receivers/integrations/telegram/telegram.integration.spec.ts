@@ -164,7 +164,7 @@ describe('buildTelegramMessage', () => {
 
   it.each([
     [{}, undefined],
-    [{ loudness: 'call' }, undefined],
+    [{ loudness: 'page' }, undefined],
     [{ loudness: 'quiet' }, 'true'],
   ] as const)('has for %j the value %s of disable_notification', (notification, silent) => {
     const config = configOf('telegram', entry);

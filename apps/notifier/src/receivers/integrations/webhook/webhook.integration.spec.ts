@@ -231,13 +231,13 @@ describe('buildWebhookMessage', () => {
     ]);
   });
 
-  it.each<Partial<Notification>>([{ loudness: 'call', why: 'You are on call for "db".' }, { loudness: 'quiet' }])(
-    'says whether it is a call, and why: %j',
-    (notification) => {
-      const { loudness, why } = JSON.parse(renderMessageText(notification)) as Notification;
-      expect({ loudness, why }).toEqual({ why: undefined, ...notification });
-    },
-  );
+  it.each<[Partial<Notification>, string]>([
+    [{ loudness: 'page', why: 'You are on call for "db".' }, 'call'],
+    [{ loudness: 'quiet' }, 'quiet'],
+  ])('says whether it is a page, and why: %j has the loudness "%s"', (notification, expected) => {
+    const { loudness, why } = JSON.parse(renderMessageText(notification)) as Record<string, unknown>;
+    expect({ loudness, why }).toEqual({ loudness: expected, why: notification.why });
+  });
 
   it('stays valid JSON if the stored reason is corrupt', () => {
     const reason = 'a"b' as Notification['reason'];
