@@ -1,7 +1,6 @@
-// `npm test [-- FILTERS]` sets everything up and runs the quick suites, or the files of any suite that match a filter.
-// `-t PATTERN` selects tests by name. `--rest` runs the long suites. `--all` runs every suite with new seeds, then the
-// quick ones on each newer Node.js version. The last line is `N passed, N failed[, N skipped]`. In CI, a program that
-// can't be downloaded fails the run.
+// `npm test [-- FILTERS]` sets everything up and runs the quick tests, or the files of any tier that match a filter.
+// `-t PATTERN` selects tests by name, and `--tier` is for `npm run test:rest` and `test:all`. The last line is
+// `N passed, N failed[, N skipped]`. In CI, a program that can't be downloaded fails the run.
 import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,21 +16,32 @@ import { TIMED_WORKERS } from './lib/test-workers.mjs';
 
 const VITEST = 'node_modules/.bin/vitest';
 
-/** Projects of `vitest.config.ts`. */
-const QUICK = ['together'];
-const LONG = ['long', 'timed'];
+/**
+ * @typedef {object} Lane One Vitest process.
+ * @property {string[]} projects Projects of `vitest.config.ts`.
+ * @property {boolean} [isBackground] True to run with a lower CPU priority.
+ * @property {string} [nodeVersion] By default, the version in package.json.
+ */
 
 /** The timed tests mostly wait, but need the CPU without delay. The other long tests use what they leave over. */
-const REST_LANES = [{ projects: ['timed'] }, { projects: ['long'], isBackground: true }];
+const LONG_LANES = [{ projects: ['timed'] }, { projects: ['long'], isBackground: true }];
 
-/** The supported Node.js LTS versions other than the one in package.json. */
-const NODE_VERSIONS = ['26'];
+/** Each tier's stages run one after the other, and the lanes of a stage at the same time. */
+const TIERS = {
+  quick: { script: 'npm test', stages: [[{ projects: ['together'] }]] },
+  rest: { script: 'npm run test:rest', stages: [LONG_LANES] },
+  // CI has run the quick tests on the Node.js in package.json, so this tier uses the other supported LTS version.
+  all: { script: 'npm run test:all', stages: [[{ projects: ['together'], nodeVersion: '26' }], LONG_LANES] },
+};
+
+/** `npm test -- FILTER` finds files of every tier. */
+const ANY_TIER = [[{ projects: ['together', 'long', 'timed'] }]];
 
 /**
  * Matches the test files that are retried once, because they start processes and depend on real time. Crash and cluster
  * tests are never retried, because an intermittent failure there means a lost or duplicated notification.
  */
-const MAY_BE_FLAKY = /^test\/processes\/(?!system\/crash-recovery|cluster\/(?!upgrade))/;
+const MAY_BE_FLAKY = /^test\/processes\/(?!system\/crash-recovery|cluster\/)/;
 
 /** If more files than this fail, they probably have a common cause, so none is retried. */
 const MAX_RETRIED_FILES = 5;
@@ -40,8 +50,10 @@ const MAX_RETRIED_FILES = 5;
 const MAX_LISTED_FAILURES = 20;
 
 const { values: flags, positionals: filters } = parseCommandLine();
-const { all: isAll, rest: isRest } = flags;
-const hasLongTests = isAll || isRest || filters.length > 0;
+const tier = TIERS[flags.tier] ?? fail(`unknown tier "${flags.tier}"; expected quick, rest, or all`);
+const stages = tier === TIERS.quick && filters.length > 0 ? ANY_TIER : tier.stages;
+const projects = stages.flat().flatMap((lane) => lane.projects);
+const hasLongTests = projects.includes('long');
 
 const [{ env: programs, advice, leftOut }] = await Promise.all([providePrograms({ filters, hasLongTests }), build()]);
 if (advice) console.log(`\n${advice}\n`);
@@ -49,9 +61,7 @@ if (advice && isTrue(process.env.CI)) finish({ passed: 0, failed: 1, skipped: 0 
 
 const env = { ...withoutSettings(process.env), ...programs, TOCSIN_TEST_IS_BUILT: '1' };
 env.TOCSIN_TEST_REDIS_URL = process.env.REDIS_URL || (await startRedis());
-if (isAll || isRest) env.TOCSIN_TEST_ALL = '1';
-if (isAll) env.TOCSIN_TEST_THOROUGH = '1';
-if (isRest) env.TOCSIN_TEST_REST = '1';
+env.TOCSIN_TEST_TIER = flags.tier;
 
 // Tests write to a RAM disk if possible, so that what a killed process leaves behind doesn't depend on disk load.
 const scratch = mkdtempSync(join(hasRoom('/dev/shm') ? '/dev/shm' : tmpdir(), 'tocsin-test-'));
@@ -63,8 +73,7 @@ process.on('exit', () => {
   rmSync(scratch, { recursive: true, force: true, maxRetries: 5 });
 });
 
-const projects = isRest ? LONG : hasLongTests ? [...QUICK, ...LONG] : QUICK;
-const report = await runTests(isRest && filters.length === 0 ? REST_LANES : [{ projects }], filters);
+const report = await runTests(filters);
 if (flags.report !== undefined) writeFileSync(flags.report, JSON.stringify(report));
 
 const results = new TestResults(report);
@@ -72,21 +81,18 @@ const retriedFiles = results.failedFiles.filter((file) => MAY_BE_FLAKY.test(file
 if (retriedFiles.length <= MAX_RETRIED_FILES) {
   for (const file of retriedFiles) {
     console.log(`\nRunning ${file} again, alone`);
-    results.addRetry(file, new TestResults(await runTests([{ projects }], [file])));
+    results.addRetry(file, new TestResults(await runTests([file])));
   }
 }
 printRetries(results.retries);
 printFailures(results.failures);
-const failedVersions = isAll ? await testNodeVersions() : [];
-for (const version of failedVersions) console.log(`Failed: the quick tests on Node.js ${version}`);
 const notTested = advice ? await reportLeftOut() : 0;
 const { passed, failed, skipped } = results.counts;
-finish({ passed, failed: failed + failedVersions.length, skipped: skipped + notTested });
+finish({ passed, failed, skipped: skipped + notTested });
 
 function parseCommandLine() {
   const options = {
-    all: { type: 'boolean', default: false },
-    rest: { type: 'boolean', default: false },
+    tier: { type: 'string', default: 'quick' },
     name: { type: 'string', short: 't' },
     // The file to which the results are written as JSON, for `.ci/run`.
     report: { type: 'string' },
@@ -106,34 +112,25 @@ function printRetries(retries) {
 }
 
 function printFailures(failures) {
-  const script = isAll ? 'npm run test:all' : isRest ? 'npm run test:rest' : 'npm test';
   for (const failure of failures.slice(0, MAX_LISTED_FAILURES)) {
-    console.log(`\nFailed: ${formatTestName(failure)}\n  ${formatRerunCommand(script, failure)}`);
+    console.log(`\nFailed: ${formatTestName(failure)}\n  ${formatRerunCommand(tier.script, failure)}`);
   }
   if (failures.length > MAX_LISTED_FAILURES) console.log(`\n${failures.length - MAX_LISTED_FAILURES} more failed.`);
 }
 
-/** Returns the versions on which the quick tests fail. npm has a package with each version of Node.js. */
-async function testNodeVersions() {
-  const failedOn = [];
-  for (const version of NODE_VERSIONS) {
-    console.log(`\nRunning the quick tests on Node.js ${version}`);
-    const node = `--package=node-${process.platform}-${process.arch}@${version}`;
-    const { code } = await run('npm', ['exec', '--yes', node, '--', 'node', 'scripts/test.mjs', ...filters], {
-      show: true,
-    });
-    if (code !== 0) failedOn.push(version);
-  }
-  return failedOn;
-}
-
 /**
- * Runs one Vitest process for each lane, all at the same time, and returns their combined `TestReport`.
+ * Runs all stages, and returns their combined `TestReport`.
  *
- * @param {{ projects: string[], isBackground?: boolean }[]} lanes A background lane runs with a lower CPU priority.
  * @param {string[]} files Parts of paths. Without any, all files of the projects run.
  */
-async function runTests(lanes, files) {
+async function runTests(files) {
+  const reports = [];
+  for (const lanes of stages) reports.push(...(await runStage(lanes, files)));
+  return { files: reports.flatMap(({ files }) => files), hasOtherErrors: reports.some((one) => one.hasOtherErrors) };
+}
+
+/** Runs the lanes at the same time, and returns a `TestReport` for each. */
+async function runStage(lanes, files) {
   const directories = lanes.map(() => mkdtempSync(join(scratch, 'lane-')));
   const done = showProgress(() => {
     const counts = directories.map((directory) => readJson(join(directory, 'progress.json')) ?? [0, 0]);
@@ -142,12 +139,16 @@ async function runTests(lanes, files) {
   });
   const reports = await Promise.all(lanes.map((lane, index) => runLane(lane, files, directories[index])));
   done('Ran the tests');
-  return { files: reports.flatMap(({ files }) => files), hasOtherErrors: reports.some((one) => one.hasOtherErrors) };
+  return reports;
 }
 
-async function runLane({ projects, isBackground = false }, files, directory) {
+/** @param {Lane} lane */
+async function runLane({ projects, isBackground = false, nodeVersion }, files, directory) {
+  if (nodeVersion !== undefined) console.log(`\nThe quick tests run on Node.js ${nodeVersion}.`);
   const names = flags.name === undefined ? [] : [`--testNamePattern=${flags.name}`];
   const vitestArgs = ['run', '--reporter=./scripts/lib/test-reporter.mjs', ...selectProjects(projects), ...names];
+  // The files may all be in another lane. `TestResults` fails a run in which no lane had any.
+  if (files.length > 0 && stages.flat().length > 1) vitestArgs.push('--passWithNoTests');
   const laneEnv = {
     ...env,
     TOCSIN_TEST_REPORT: join(directory, 'report.json'),
@@ -157,7 +158,7 @@ async function runLane({ projects, isBackground = false }, files, directory) {
   };
   const priority = isBackground ? ['nice', '-n', '10'] : [];
   const policy = projects.includes('timed') ? [] : getBatchPrefix();
-  const [command, ...args] = [...priority, ...policy, VITEST, ...vitestArgs, ...files];
+  const [command, ...args] = [...priority, ...policy, ...getNodePrefix(nodeVersion), VITEST, ...vitestArgs, ...files];
   const { code } = await run(command, args, { show: true, env: laneEnv });
   const report = readJson(laneEnv.TOCSIN_TEST_REPORT) ?? { files: [], hasOtherErrors: true };
   // Vitest can fail without a failing test, as when no file matches.
@@ -172,6 +173,12 @@ async function runLane({ projects, isBackground = false }, files, directory) {
 function getBatchPrefix() {
   const options = ['--batch', '0'];
   return spawnSync('chrt', [...options, 'true']).status === 0 ? ['chrt', ...options] : [];
+}
+
+/** Returns the words that run a script with another version of Node.js, which npm downloads as a package. */
+function getNodePrefix(version) {
+  if (version === undefined) return [];
+  return ['npm', 'exec', '--yes', `--package=node-${process.platform}-${process.arch}@${version}`, '--', 'node'];
 }
 
 function selectProjects(names) {

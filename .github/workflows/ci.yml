@@ -61,7 +61,7 @@ jobs:
         with: { init-shell: none, micromamba-binary-path: /usr/local/bin/micromamba }
       - run: npm test -- system/packages system/helm-chart system/helm-upgrades
       # These install or build other programs: clients in other languages, a conformance suite, and the last release.
-      - run: npm test -- system/push-clients chat-clients python-client alertmanager-mixin mcp-conformance cluster/upgrade
+      - run: npm test -- system/push-clients chat-clients python-client alertmanager-mixin mcp-conformance system/upgrade
 
   compose:
     runs-on: ubuntu-latest

@@ -113,14 +113,14 @@ export const PROGRAMS = [
     name: 'curl',
     packages: ['curl'],
     commands: ['curl'],
-    usedBy: /^test\/processes\/system\/(cli|documented-commands|metrics-examples|webhook-guide)\.spec\.ts/,
+    usedBy: /^test\/processes\/system\/(cli|documented-commands|metrics-examples|webhook-guide)\./,
     isForLongTests: true,
   },
   {
     name: 'jq',
     packages: ['jq'],
     commands: ['jq'],
-    usedBy: /^test\/processes\/system\/(documented-commands|webhook-guide)\.spec\.ts/,
+    usedBy: /^test\/processes\/system\/(documented-commands|webhook-guide)\./,
     isForLongTests: true,
   },
 ];

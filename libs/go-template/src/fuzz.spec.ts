@@ -1,4 +1,4 @@
-import { testSeed } from '@tocsin/common/testing/random-runs';
+import { isThorough, testSeed } from '@tocsin/common/testing/random-runs';
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { goFunc, INT, signature, STRING_MAP } from './basic-types';
@@ -10,7 +10,7 @@ import { EntryMap, GoMap, RecordMap, type Value } from './value';
 
 /** How many templates a run tries, and the seed of the first: TOCSIN_SEED tries only that one. */
 const SEED = process.env['TOCSIN_SEED'];
-const MOST = isLong() ? 1_000_000 : process.env['TOCSIN_TEST_ALL'] === '1' ? 2_000 : 500;
+const MOST = isLong() ? 1_000_000 : isThorough() ? 2_000 : 500;
 const COUNT = SEED === undefined ? Number(process.env['TOCSIN_TEST_TEMPLATES'] ?? MOST) : 1;
 const FIRST = testSeed();
 

@@ -7,7 +7,7 @@ import { PushServer } from '../../support/push-server';
 import { Started } from '../../support/started';
 import { TempDirectory } from '../../support/temp-directory';
 
-/** Real clients push to Tocsin. Those for Go and Java are in `test/processes/system/push-clients.spec.ts`. */
+/** Real clients push to Tocsin. Those for Go and Java are in `test/processes/system/push-clients.full.spec.ts`. */
 
 const started = new Started();
 afterAll(() => started.stopAll());

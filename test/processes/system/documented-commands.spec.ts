@@ -10,19 +10,19 @@ import { LOCK_LIMIT_MS, lockQuickStart } from '../../support/quick-start-lock';
 import { Started } from '../../support/started';
 import { waitFor } from '../../support/wait-for';
 
-/** Runs the commands of all pages as they are written. Those of `examples/metrics` are in `metrics-examples.spec.ts`. */
+/** Runs the commands of all pages as they are written. Those of `examples/metrics` are in `metrics-examples.full.spec.ts`. */
 
 const NOT_RUN: Readonly<Record<string, RegExp>> = {
   'needs Docker or Kubernetes': /\b(docker|helm|kubectl) /,
-  'changes the machine; packages.spec.ts has one of its own': /^sudo /,
+  'changes the machine; packages.full.spec.ts has one of its own': /^sudo /,
   'needs an account': /api\.telegram\.org/,
   'has started this test, or takes minutes': /^npm (test|run build|run bench)\b/,
-  'needs a Redis Cluster; scale-out.spec.ts has one': /--redis\.prefix=.*redis\+cluster:/s,
-  'installs packages; python-client.spec.ts runs it': /^(pip install|openapi-python-client) /,
-  'runs for ever; metrics-examples.spec.ts starts one': /^vmagent /,
+  'needs a Redis Cluster; scale-out.full.spec.ts has one': /--redis\.prefix=.*redis\+cluster:/s,
+  'installs packages; python-client.full.spec.ts runs it': /^(pip install|openapi-python-client) /,
+  'runs for ever; metrics-examples.full.spec.ts starts one': /^vmagent /,
 };
 
-/** `packages.spec.ts` runs its commands. */
+/** `packages.full.spec.ts` runs its commands. */
 const NEEDS_PACKAGES = 'docs/install.md';
 
 /** Its reader has a Prometheus to reconfigure. */

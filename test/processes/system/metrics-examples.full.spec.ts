@@ -49,7 +49,7 @@ const examples: Readonly<Record<string, Example>> = {
   federation: {
     pages: { 9090: { '/federate': 'prometheus_build_info{job="prometheus",instance="p:9090"} 1 TIME\n' } },
   },
-  // `remote-write-receiver.spec.ts` has a test with its requests.
+  // `remote-write-receiver.timed.spec.ts` has a test with its requests.
   ilogtail: { untested: 'there is no package of iLogtail' },
 };
 

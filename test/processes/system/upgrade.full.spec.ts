@@ -12,7 +12,7 @@ import { PROGRAM, startEvaluator, startNotifier, startStandalone, type Tocsin } 
 import { sleep, waitFor } from '../../support/wait-for';
 import { gist, WebhookSink } from '../../support/webhook-sink';
 
-/** The built program and the last release, one after the other and together. `test/in-process/saved-state.spec.ts` looks at every
+/** The built program and the last release, one after the other and together. `test/in-process/saved-state.slow.spec.ts` looks at every
  *  kind of stored state. */
 
 const GROUP_INTERVAL_MS = 1_000;

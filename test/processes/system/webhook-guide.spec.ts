@@ -22,7 +22,7 @@ describe('the commands of docs/webhooks.md', () => {
     const reader = await started.add(Reader.create([['https://tickets.example.com', program.origin()]]));
     const configure = (receivers: string) =>
       reader.follow({ kind: 'file', name: 'alertmanager.yml', text: ROUTE + receivers, isAppended: false });
-    // `python-client.spec.ts` runs the part between these two.
+    // `python-client.full.spec.ts` runs the part between these two.
     const [setup = '', rest = ''] = GUIDE.split(/^## Generate types$.*^## Ignore duplicates$/ms);
 
     // There is no evaluator to reload, and another test may run one at the default address.

@@ -8,7 +8,7 @@ import { getBuiltInTemplates } from './templates/go-templates';
 import { builtIntegration, configOf } from './testing/built-integration';
 
 // The responses and limits in this file come from the vendors' documentation and from their users' reports.
-// `test/processes/system/chat-clients.spec.ts` checks the requests with independent clients.
+// `test/processes/system/chat-clients.full.spec.ts` checks the requests with independent clients.
 
 type ChatKind = 'dingtalk' | 'feishu' | 'wecom' | 'googlechat';
 

@@ -1,12 +1,13 @@
 /** Returns how many random cases a test should try: all in `test:all`, half in `test:rest`, and a tenth otherwise. */
 export function randomRuns(all: number): number {
-  if (process.env['TOCSIN_TEST_REST'] === '1') return Math.ceil(all / 2);
-  return process.env['TOCSIN_TEST_ALL'] === '1' ? all : Math.ceil(all / 10);
+  const tier = process.env['TOCSIN_TEST_TIER'];
+  if (tier === 'all') return all;
+  return Math.ceil(all / (tier === 'rest' ? 2 : 10));
 }
 
 /** Returns whether this is `npm run test:all` or a long run. Both cover more than CI does. */
 export function isThorough(): boolean {
-  return process.env['TOCSIN_TEST_THOROUGH'] === '1' || process.env['TOCSIN_LONG'] === '1';
+  return process.env['TOCSIN_TEST_TIER'] === 'all' || process.env['TOCSIN_LONG'] === '1';
 }
 
 /**
