@@ -15,7 +15,10 @@ export interface ClaimedDelivery {
 }
 
 /** What to do about a due queue entry. If there is nothing to do but record, the plan already is the result. */
-export type DeliveryPlan =
+export type DeliveryPlan = SendPlan | DeliveryResult;
+
+/** A plan to send something, or to let another notifier send it. */
+export type SendPlan =
   /** Send `alerts`, which are the pending alerts that this integration is notified of. */
   | { kind: 'notify'; claimed: ClaimedDelivery; pending: ExpandedNotification; alerts: readonly NotifiedAlert[] }
   /** Send a delivered email again, to the recipients that the mail server deferred. */
@@ -23,8 +26,7 @@ export type DeliveryPlan =
   /** Send `resolved` once to stop an alarm on someone's phone, and record `result` whatever the outcome. */
   | { kind: 'stop ringing'; claimed: ClaimedDelivery; resolved: ExpandedNotification; result: DeliveryResult }
   /** Leave the notification to another notifier, because this one has already failed at it. */
-  | { kind: 'yield' }
-  | DeliveryResult;
+  | { kind: 'yield' };
 
 /** What has become of a due queue entry, for `RecordDeliveryService` to store. */
 export type DeliveryResult =
@@ -73,3 +75,14 @@ export type Plan<Kind extends DeliveryPlan['kind']> = Extract<DeliveryPlan, { ki
 
 /** The result of one kind. */
 export type Result<Kind extends DeliveryResult['kind']> = Extract<DeliveryResult, { kind: Kind }>;
+
+/** Returns whether the plan has to be carried out before there is a result to record. */
+export function isSendPlan(plan: DeliveryPlan): plan is SendPlan {
+  const { kind } = plan;
+  return kind === 'notify' || kind === 'retry recipients' || kind === 'stop ringing' || kind === 'yield';
+}
+
+/** Returns the result with which an entry keeps its place in the queue. */
+export function putBack({ dueMs }: LeasedClaim): Result<'put back'> {
+  return { kind: 'put back', dueMs };
+}

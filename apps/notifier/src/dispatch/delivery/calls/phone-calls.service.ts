@@ -2,16 +2,17 @@ import { Injectable } from '@nestjs/common';
 import { getOrAdd } from '@tocsin/common/collections';
 import { Clock } from '@tocsin/common/time/clock';
 import type { Claim } from '@tocsin/state/due-queue/due-queue';
-import { DeliveryQueue } from '../../../storage/notifications/due-queues';
 import type { Integration } from '../../../receivers/integration';
+import { DeliveryQueue } from '../../../storage/notifications/due-queues';
 import { isNotifiedAsFiring, type NotifiedAlert } from '../../../storage/notifications/notification-record';
 import { ActiveDispatch } from '../../active-dispatch';
-import { OpenAlertsService } from './open-alerts.service';
-import { BuildNotificationService } from '../sending/build-notification.service';
+import { type Plan, putBack } from '../delivery-plan';
 import { DeliveryGates } from '../limits/delivery-gates.service';
-import type { Plan } from '../delivery-plan';
+import { BuildNotificationService } from '../sending/build-notification.service';
 import { SendNotificationService } from '../sending/send-notification.service';
+import { toAttemptResult, type Transport } from '../transport';
 import type { CallPart } from './call-content';
+import { OpenAlertsService } from './open-alerts.service';
 import { type CallSeat, PhoneCall } from './phone-call.task';
 import { PhoneLine } from './phone-line.task';
 
@@ -32,25 +33,46 @@ export class PhoneCallsService {
   ) {}
 
   /**
-   * Admits one call for each phone among these queue entries, and returns the entries' seats. Entries of other
-   * integrations get none. The caller must call `leave` on each seat.
+   * Admits one call for each phone among these queue entries, and returns the entries' transports. Entries of other
+   * integrations get none. A call is placed once each of its pages has been sent or has left its slot.
    */
-  admit(claims: readonly Claim[], nowMs: number): ReadonlyMap<Claim, CallSeat> {
+  admit(claims: readonly Claim[], nowMs: number): ReadonlyMap<Claim, Transport> {
     const { integrations } = this.active;
     const callsByLine = new Map<string, PhoneCall>();
-    const seats = new Map<Claim, CallSeat>();
+    const transports = new Map<Claim, Transport>();
     for (const claim of claims) {
       const integration = integrations.byKey(claim.partition);
       if (!integration?.takesOnlyPages) continue;
       const lineKey = integrations.getLineKey(claim.partition);
       const call = getOrAdd(callsByLine, lineKey, () => this.createCall(integration, lineKey, nowMs));
-      seats.set(claim, call.addSeat());
+      transports.set(claim, this.createTransport(call.addSeat()));
     }
-    return seats;
+    return transports;
+  }
+
+  private createTransport(seat: CallSeat): Transport {
+    return {
+      slot: seat,
+      // A call is short, and must take all the pages that are due.
+      takesTurns: false,
+      narrow: (page) => {
+        const plan = this.keepOpenAlerts(page);
+        // The call for the other pages must not wait until this one is recorded.
+        if (plan.kind === 'call dropped') seat.leave();
+        return plan;
+      },
+      send: async (attempt) => {
+        const call = await seat.join(attempt);
+        // The phone has rung too recently, or another notifier is to call it.
+        if (call === null) return putBack(attempt.claimed.claim);
+        const result = toAttemptResult(attempt, call.outcome);
+        return result.kind === 'failed' ? { ...result, callRetryAtMs: call.retryAtMs } : result;
+      },
+    };
   }
 
   /** Narrows a page to the alerts that are still open after its wait. Drops the page if there are none. */
-  keepOpenAlerts(page: Plan<'notify'>): Plan<'notify' | 'call dropped'> {
+  private keepOpenAlerts(page: Plan<'notify'>): Plan<'notify' | 'call dropped'> {
     const { claimed } = page;
     const { receiver } = page.pending.group;
     const firing = page.alerts.filter(isNotifiedAsFiring);
