@@ -1,14 +1,12 @@
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
-import type { Alert } from '@tocsin/labels/alert';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { anIntegration } from '../app/testing/a-config';
-import { type AlertIntake, TracedIntake } from '../ingest/ingest-spans.service';
 import type { DeliveryOutcome } from '../receivers/delivery';
 import type { Notification } from '../receivers/integration';
-import type { Delivery } from './delivery/delivery-report.service';
-import type { GroupFlush } from './flush/flush-report.service';
 import { aRef, FakeTracer } from '../tracing/testing/fake-tracer';
 import { TraceCauses } from '../tracing/trace-causes';
+import type { Delivery } from './delivery/delivery-report.service';
+import type { GroupFlush } from './flush/flush-report.service';
 import { AttemptSpans, TracedFlushReports } from './pipeline-spans.service';
 
 const integration = anIntegration();
@@ -21,27 +19,6 @@ beforeEach(() => {
 });
 
 describe('tracing of received alerts', () => {
-  const alerts = [{}, {}] as Alert[];
-  const createIntake = (inner: AlertIntake) =>
-    new TracedIntake(tracer, { inspect: async () => {} } as never, inner as never);
-
-  it('creates one span for all alerts of a request', async () => {
-    const ingest = vi.fn(async () => {});
-    const plan = () => [];
-    await createIntake({ ingest }).ingest(alerts, 5, '10.0.0.7', plan);
-    expect(ingest).toHaveBeenCalledWith(alerts, 5, '10.0.0.7', plan);
-    expect(tracer.spans).toMatchObject([
-      { start: { name: 'provider.mem.Put', kind: 'producer' }, attributes: { 'alerting.alerts.count': 2 } },
-    ]);
-  });
-
-  it('creates no span while tracing is off', async () => {
-    tracer.isOn = false;
-    const ingest = vi.fn(async () => {});
-    await createIntake({ ingest }).ingest(alerts, 5, '10.0.0.7');
-    expect([ingest.mock.calls.length, tracer.spans.length]).toEqual([1, 0]);
-  });
-
   it.each([
     ['remembers the request that changed a group', aRef(1), [aRef(1)]],
     ['does not remember a request that is not sampled', aRef(1, false), []],

@@ -56,9 +56,8 @@ function setUp({ groupBy = [], hasArchive = false, integrations = 1, limit, noti
   const floods = { record: () => {}, updateAlert: async () => {}, hasFlooded: () => false };
   const rejectedAlerts = { report: () => {} };
   const connection = { onSwitch: vi.fn(), instances: () => ({ live: () => Array.from({ length: notifiers }) }) };
-  const service = new MemoryBudgetService(
+  const budget = new MemoryBudgetService(
     { heapLimitBytes },
-    intake,
     store,
     active,
     floods as never,
@@ -69,7 +68,7 @@ function setUp({ groupBy = [], hasArchive = false, integrations = 1, limit, noti
     store,
     limiting,
     setShared: (isShared: boolean) => connection.onSwitch.mock.lastCall?.[0](isShared),
-    ingest: (alerts: readonly Alert[]) => service.ingest(alerts, NOW_MS),
+    ingest: (alerts: readonly Alert[]) => intake.ingest(alerts, NOW_MS, '10.0.0.7', budget),
     getUsedShare: () => groups.usage.totalBytes / BUDGET_BYTES,
   };
 }

@@ -25,6 +25,12 @@ export interface Overflow {
   readonly isRejected: boolean;
 }
 
+/** The writes for received alerts, and the alerts that didn't fit. */
+export interface Admission {
+  readonly writes: readonly AlertWrite[];
+  readonly overflows: readonly Overflow[];
+}
+
 /** Replaces the reason in `tocsin_no_data` if that reason doesn't fit. */
 const NO_DATA_WITHOUT_REASON = 'the notifier had no memory for the reason';
 
@@ -41,7 +47,7 @@ export function admitAlerts(
   received: readonly Alert[],
   nowMs: number,
   gapEndMs = -Infinity,
-): { writes: AlertWrite[]; overflows: Overflow[] } {
+): Admission {
   const { alerts, groups, budgetBytes } = state;
   const writes: AlertWrite[] = [];
   const overflows: Overflow[] = [];

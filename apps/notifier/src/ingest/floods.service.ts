@@ -14,7 +14,7 @@ import { RESOLVED_KEPT_MS, ForgetAlertsService } from '../storage/alerts/forget-
 import { describeFlood, describeShortage, type Flood } from '../storage/alerts/memory-budget';
 import { StateConnection } from '../storage/connection/state-connection';
 import { sanitizeText } from '../storage/timeline/rejection';
-import { AlertIntake } from './ingest-spans.service';
+import { IngestAlertsService } from './ingest-alerts.service';
 import { createOwnAlert } from './own-alert';
 
 /** The time between two deletions of resolved alerts during a flood. */
@@ -55,7 +55,7 @@ export class FloodsService {
   private isStopped = false;
 
   constructor(
-    private readonly intake: AlertIntake,
+    private readonly intake: IngestAlertsService,
     private readonly alertStore: AlertStore,
     private readonly forgetAlerts: ForgetAlertsService,
     private readonly connection: StateConnection,

@@ -9,8 +9,9 @@ import { DowntimeRecoveryService } from '../storage/alerts/downtime-recovery.ser
 import { getBudgetBytes, MemoryOptions } from '../storage/alerts/memory-budget';
 import { StateConnection } from '../storage/connection/state-connection';
 import { StateUnavailableError } from '../storage/connection/state.errors';
+import { type BudgetRejection, IngestAlertsService } from './ingest-alerts.service';
 import { type Arrival, KeptAlerts, type KeptBatch } from './kept-alerts';
-import { type BudgetRejection, MemoryBudgetService } from './memory-budget.service';
+import { MemoryBudgetService } from './memory-budget.service';
 
 /** The memory for kept new alerts, as a share of the memory budget. */
 const BUDGET_SHARE = 1 / 8;
@@ -35,6 +36,7 @@ export class KeptAlertsService {
 
   constructor(
     options: MemoryOptions,
+    private readonly intake: IngestAlertsService,
     private readonly budget: MemoryBudgetService,
     alertStore: AlertStore,
     active: ActiveDispatch,
@@ -49,7 +51,7 @@ export class KeptAlertsService {
     downtime.setWaitingAlertsCheck(() => this.kept.size > 0);
   }
 
-  /** Like `MemoryBudgetService.ingest`. It throws even if it keeps the alerts, because a crash would lose them. */
+  /** Ingests alerts within the memory budget. Throws even if it keeps them, because a crash would lose them. */
   async ingest(alerts: readonly Alert[], nowMs: number, sender?: string): Promise<BudgetRejection | null> {
     try {
       return await this.store({ alerts, sender, atMs: nowMs });
@@ -67,7 +69,7 @@ export class KeptAlertsService {
   }
 
   private async store({ alerts, atMs, sender }: KeptBatch): Promise<BudgetRejection | null> {
-    const rejection = await this.budget.ingest(alerts, atMs, sender);
+    const rejection = await this.intake.ingest(alerts, atMs, sender, this.budget);
     if (this.kept.size > 0) this.remove(alerts);
     return rejection;
   }

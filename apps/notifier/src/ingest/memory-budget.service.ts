@@ -13,27 +13,18 @@ import {
   MemoryOptions,
 } from '../storage/alerts/memory-budget';
 import { StateConnection } from '../storage/connection/state-connection';
-import { admitAlerts, type Overflow, releaseMemory } from './admission';
+import { type Admission, admitAlerts, type Overflow, releaseMemory } from './admission';
 import { FloodsService, MAX_NAMED_FLOODS, shortenFlood } from './floods.service';
-import type { PlanWrites } from './ingest-alerts.service';
-import { AlertIntake } from './ingest-spans.service';
+import type { AlertBudget, BudgetRejection } from './ingest-alerts.service';
 import { RejectedAlertsService } from './rejected-alerts.service';
 
-/** The alerts of a request that didn't fit into the budget. */
-export interface BudgetRejection {
-  readonly count: number;
-  /** A clause that names the floods. */
-  readonly reason: string;
-}
-
-/** Stores the alerts of senders and evaluators as far as they fit into the memory budget (ADR 36). */
+/** Admits the alerts of senders and evaluators as far as they fit into the memory budget (ADR 36). */
 @Injectable()
-export class MemoryBudgetService {
+export class MemoryBudgetService implements AlertBudget {
   private budgetBytes: number;
 
   constructor(
     options: MemoryOptions,
-    private readonly intake: AlertIntake,
     private readonly alertStore: AlertStore,
     private readonly active: ActiveDispatch,
     private readonly floods: FloodsService,
@@ -50,27 +41,18 @@ export class MemoryBudgetService {
     });
   }
 
-  /** Stores the alerts that fit, and reports the others. Returns null if none was rejected. Throws if the store fails. */
-  async ingest(received: readonly Alert[], nowMs: number, sender = 'the evaluator'): Promise<BudgetRejection | null> {
-    const { active, budgetBytes } = this;
-    const { alerts } = this.alertStore;
-    const { hasFlooded } = this.floods;
-    const overflows: Overflow[] = [];
-    const plan: PlanWrites = (slice, atMs, gapEndMs) => {
-      const admission = admitAlerts({ alerts, groups: active.groups, budgetBytes, hasFlooded }, slice, atMs, gapEndMs);
-      overflows.push(...admission.overflows);
-      return admission.writes;
-    };
-    try {
-      await this.intake.ingest(received, nowMs, sender, plan);
-    } catch (error) {
-      for (const alert of received) releaseMemory({ alerts, groups: active.groups }, alert);
-      throw error;
-    }
-    return overflows.length === 0 ? null : this.report(overflows, sender);
+  admit(received: readonly Alert[], nowMs: number, gapEndMs: number): Admission {
+    const { alertStore, active, budgetBytes, floods } = this;
+    const state = { alerts: alertStore.alerts, groups: active.groups, budgetBytes, hasFlooded: floods.hasFlooded };
+    return admitAlerts(state, received, nowMs, gapEndMs);
   }
 
-  private async report(overflows: readonly Overflow[], sender: string): Promise<BudgetRejection | null> {
+  release(received: readonly Alert[]): void {
+    const state = { alerts: this.alertStore.alerts, groups: this.active.groups };
+    for (const alert of received) releaseMemory(state, alert);
+  }
+
+  async report(overflows: readonly Overflow[], sender: string): Promise<BudgetRejection | null> {
     const rejectedByFlood = new Map<string, { flood: Flood; labelSets: Labels[] }>();
     for (const { alert, flood, isRejected } of overflows) {
       const create = () => ({ flood: shortenFlood(flood), labelSets: [] });

@@ -5,7 +5,7 @@ import { Clock } from '@tocsin/common/time/clock';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { type Labels, readAlertName } from '@tocsin/labels/label-set';
 import { AlertStore } from '../storage/alerts/alert-store';
-import { AlertIntake } from './ingest-spans.service';
+import { IngestAlertsService } from './ingest-alerts.service';
 import { planOwnAlert } from './own-alert';
 
 const REFRESH_INTERVAL_MS = 60_000;
@@ -16,7 +16,7 @@ export class OwnAlertsService {
   private readonly refreshes: PeriodicTask[] = [];
 
   constructor(
-    private readonly intake: AlertIntake,
+    private readonly intake: IngestAlertsService,
     private readonly alertStore: AlertStore,
     private readonly clock: Clock,
     private readonly log: Log,

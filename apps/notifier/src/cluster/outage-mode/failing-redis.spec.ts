@@ -77,7 +77,8 @@ async function startNotifier(redis: FailingRedis, clock: FakeClock) {
   const downtime = new DowntimeRecoveryService(alertStore, liveness, rows, platform, clock, log, connection);
   const store = new IngestAlertsService(alertStore, active, clock, NO_TIMELINE, undefined, downtime);
   const memory = { heapLimitBytes: 2 ** 30 };
-  const intake = new KeptAlertsService(memory, store as never, alertStore, active, connection, downtime, clock, log);
+  const noBudget = undefined as never;
+  const intake = new KeptAlertsService(memory, store, noBudget, alertStore, active, connection, downtime, clock, log);
   mode.start();
   onTestFinished(() => mode.stop());
   await downtime.start();

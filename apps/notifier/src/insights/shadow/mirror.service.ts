@@ -5,7 +5,7 @@ import { runInSlices } from '@tocsin/common/time/slices';
 import { type Alert, alertFields, isResolved } from '@tocsin/labels/alert';
 import { ActiveConfig } from '../../config/active-config';
 import { type InvalidAlert, parsePostedAlerts } from '../../ingest/alerts.schema';
-import { AlertIntake } from '../../ingest/ingest-spans.service';
+import { IngestAlertsService } from '../../ingest/ingest-alerts.service';
 import { AlertStore } from '../../storage/alerts/alert-store';
 import { getSilenceState, type Silence } from '../../suppression/silences/silence';
 import { SilenceStore, type SilenceWrite } from '../../suppression/silences/silence-store';
@@ -36,7 +36,7 @@ export class MirrorService {
   constructor(
     private readonly alertStore: AlertStore,
     private readonly silences: SilenceStore,
-    private readonly intake: AlertIntake,
+    private readonly intake: IngestAlertsService,
     private readonly active: ActiveConfig,
     private readonly clock: Clock,
   ) {}
