@@ -68,7 +68,8 @@ export type DeliveryResult =
   | { kind: 'put back'; dueMs: number }
   /** Like `put back`, but the entry gets its place in the queue back after `dueMs`. */
   | { kind: 'postponed'; dueMs: number }
-  | { kind: 'nothing pending' };
+  /** The entry leaves the queue. */
+  | { kind: 'nothing pending'; dueMs: null };
 
 /** The plan of one kind. */
 export type Plan<Kind extends DeliveryPlan['kind']> = Extract<DeliveryPlan, { kind: Kind }>;
