@@ -19,7 +19,8 @@ import { setTimeout } from 'node:timers/promises';
 import lock from '../../package-lock.json' with { type: 'json' };
 import manifest from '../../package.json' with { type: 'json' };
 import { fail, root, run } from '../lib/process.mjs';
-import { buildSbom, BUNDLED_DEV_PATHS } from './sbom.mjs';
+import { collectLicenses } from './licenses.mjs';
+import { buildSbom } from './sbom.mjs';
 
 /** The supported architectures, named as in `process.arch`. */
 export const ARCHITECTURES = ['x64', 'arm64'];
@@ -40,9 +41,6 @@ const RUNTIME_PACKAGES = [
 
 /** Files of packages that are never loaded: types, source maps, and native code for musl. */
 const NOT_NEEDED = /\.d\.[cm]?ts$|\.map$|\.musl\.node$/;
-
-/** Source files that start with a license, by the path of a package that has no license file. */
-const LICENSE_HEADERS = { 'node_modules/@bufbuild/protobuf': ['dist/esm/index.js', 'dist/esm/wire/varint.js'] };
 
 const START_LIMIT_MS = 120_000;
 
@@ -110,14 +108,18 @@ export function copyProgram(directory) {
   for (const name of ['rules.yml', 'rules_test.yml']) linkToWebsite(`${directory}/examples/monitoring/${name}`);
   copyFileSync(`${root}LICENSE`, `${directory}/LICENSE`);
   copyFileSync(`${root}NOTICE`, `${directory}/NOTICE`);
-  writeFileSync(`${directory}/LICENSES.md`, collectLicenses());
+  writeFileSync(`${directory}/LICENSES.md`, collectLicenses(lock, readUiLicenses()));
   writeSbom(`${directory}/sbom.cdx.json`);
 }
 
 /** Writes the software bill of materials of the built program. */
 export function writeSbom(path) {
-  const sbom = buildSbom(lock, readFileSync(`${root}dist/ui/licenses.md`, 'utf8'));
+  const sbom = buildSbom(lock, readUiLicenses());
   writeFileSync(path, `${JSON.stringify(sbom, null, 2)}\n`);
+}
+
+function readUiLicenses() {
+  return readFileSync(`${root}dist/ui/licenses.md`, 'utf8');
 }
 
 /** Rewrites the documentation paths in alert rules as links to the website at TOCSIN_DOCS_URL, if that is set. */
@@ -153,35 +155,4 @@ function removeUnneeded(directory) {
   for (const path of readdirSync(directory, { recursive: true })) {
     if (NOT_NEEDED.test(basename(path))) rmSync(join(directory, path));
   }
-}
-
-/** Returns the licenses of all bundled packages as Markdown. Packages with the same license text share a section. */
-function collectLicenses() {
-  const namesByText = new Map();
-  for (const [path, { version, license, dev, optional, link }] of Object.entries(lock.packages)) {
-    const isBundled = !(dev || optional || link) || BUNDLED_DEV_PATHS.includes(path);
-    if (!path.startsWith('node_modules/') || !isBundled) continue;
-    const text =
-      licenseText(`${root}${path}`) ?? readLicenseHeaders(path) ?? `${license} (the package contains no text)`;
-    const name = `${path.replace(/^.*node_modules\//, '')} ${version}`;
-    namesByText.set(text, [...(namesByText.get(text) ?? []), name]);
-  }
-  const sections = [...namesByText].map(([text, names]) => `## ${names.join(', ')}\n\n${text.trim()}\n`);
-  const page = readFileSync(`${root}dist/ui/licenses.md`, 'utf8');
-  return `# Licenses of packages in the program\n\n${sections.join('\n')}\n# Web UI\n\n${page}`;
-}
-
-function licenseText(directory) {
-  const names = readdirSync(directory).filter((name) => /^(license|licence|copying|notice)/i.test(name));
-  return names.length > 0 ? names.map((name) => readFileSync(`${directory}/${name}`, 'utf8')).join('\n') : null;
-}
-
-/** Returns the licenses that `LICENSE_HEADERS` lists for a package, if any. Throws if a file doesn't start with one. */
-function readLicenseHeaders(path) {
-  const headers = LICENSE_HEADERS[path]?.map((file) => {
-    const [header] = /^\/\/ Copyright.*\n(?:\/\/.*\n)*/.exec(readFileSync(`${root}${path}/${file}`, 'utf8')) ?? [];
-    if (header === undefined) throw new Error(`${path}/${file} doesn't start with a license; update LICENSE_HEADERS`);
-    return header.replace(/^\/\/ ?/gm, '');
-  });
-  return headers?.join('\n');
 }

@@ -8,7 +8,7 @@ const UI_PACKAGE = /^## (\S+) - (\d\S*)/gm;
  * The paths of development dependencies that end up in the bundles: the helpers for decorators, what the package
  * `debug` loads if it is installed, and `content-type`, of which the MCP SDK embeds the same version.
  */
-export const BUNDLED_DEV_PATHS = ['@oxc-project/runtime', 'content-type', 'has-flag', 'supports-color'].map(
+const BUNDLED_DEV_PATHS = ['@oxc-project/runtime', 'content-type', 'has-flag', 'supports-color'].map(
   (name) => `node_modules/${name}`,
 );
 
@@ -30,8 +30,7 @@ export function buildSbom(lock, uiLicenses) {
   for (const [path, entry] of Object.entries(lock.packages)) {
     if (!path.includes('node_modules/') || entry.link) continue;
     const component = toComponent(entry.name ?? path.replace(/^.*node_modules\//, ''), entry);
-    const isBundled = isInProgram(entry) || BUNDLED_DEV_PATHS.includes(path);
-    if (isBundled || uiPackages.has(component.purl)) componentsByPurl.set(component.purl, component);
+    if (isInProgram(path, entry) || uiPackages.has(component.purl)) componentsByPurl.set(component.purl, component);
   }
   const unknown = [...uiPackages].filter((purl) => !componentsByPurl.has(purl));
   if (unknown.length > 0)
@@ -47,9 +46,10 @@ export function buildSbom(lock, uiLicenses) {
   };
 }
 
-/** Returns whether npm installs a package on Linux without the development dependencies. */
-function isInProgram({ dev, devOptional, os = ['linux'] }) {
-  return !dev && !devOptional && os.includes('linux');
+/** Returns whether an entry of package-lock.json is a package that the program can contain on Linux, even if optional. */
+export function isInProgram(path, { dev, devOptional, link, os = ['linux'] }) {
+  if (!path.includes('node_modules/') || link) return false;
+  return BUNDLED_DEV_PATHS.includes(path) || (!dev && !devOptional && os.includes('linux'));
 }
 
 function toComponent(name, { version, license }) {
