@@ -41,6 +41,7 @@ describe('parseYaml', () => {
     ],
     ['a comment between a dash and its value', '-\n#old\n  a\n- b', ['a', 'b']],
     ['a comment in the first column of {…}', 'a: {\n  b: 1\n#  c: 2\n}', { a: { b: 1 } }],
+    ['a key of more than 1,024 characters', `${'k'.repeat(1_100)}: 1\nb: 2`, { ['k'.repeat(1_100)]: 1, b: 2 }],
     ['the first document only', 'a: 1\n---\na: [', { a: 1 }],
     [
       'quoted texts that go on in the column of their key',
