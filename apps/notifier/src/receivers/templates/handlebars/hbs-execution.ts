@@ -158,6 +158,22 @@ export function wrapHelper(name: string, helper: Helper, execution: HbsExecution
   };
 }
 
+/**
+ * Wraps a helper so that `{{#name}}…{{/name}}` stays a section wherever the data has that name, as a set of annotations
+ * or a partial's parameters can. Templates that are older than the helper rely on that.
+ */
+export function preferSection(
+  name: string,
+  helper: Handlebars.HelperDelegate,
+  engine: typeof Handlebars,
+): Handlebars.HelperDelegate {
+  return function (this: ValueMap, ...args: Parameters<Handlebars.HelperDelegate>): unknown {
+    const isBareBlock = args.length === 1 && (args[0] as CallOptions).fn !== undefined;
+    if (!isBareBlock || typeof this !== 'object' || !hasName(this, name)) return helper.apply(this, args);
+    return engine.helpers['blockHelperMissing']?.call(this, this[name], args[0]);
+  };
+}
+
 function applyHelper(
   name: string,
   helper: Helper,

@@ -8,6 +8,7 @@ const FILES = [
   { name: 'own', text: 'line 1\n{{#each alerts}}{{nme}}{{/each}}\n' },
   { name: 'row', text: '{{labels.instance}} {{mark}}' },
   { name: 'badge', text: '{{#if color}}{{color}}{{else if showLinks}}links{{else}}{{default link "plain"}}{{/if}}' },
+  { name: 'cell', text: '{{#bold}}*{{/bold}}{{#link}}<{{this}}>{{else}}no link{{/link}}' },
   { name: 'typo', text: '{{#if firring}}x{{/if}}' },
 ];
 const alerts = [aNotifiedAlert({ labels: { alertname: 'DiskFull', code: '500' } })];
@@ -79,6 +80,8 @@ describe('Values in Handlebars templates', () => {
     ['{{#eq status "firing"}}a{{else}}b{{/eq}}{{#contains status "x"}}a{{else}}b{{/contains}}', 'ab'],
     ['{{#each alerts}}{{> row mark="!"}}{{/each}}', ' !'],
     ['{{> badge}} {{> badge color="red"}} {{#each alerts}}{{> badge}}{{/each}}', 'plain red plain'],
+    ['{{> cell bold=true link="a"}} {{> cell bold=false link=""}}', '*<a> no link'],
+    ['{{#with commonAnnotations}}{{link}}{{^link}}no link{{/link}}{{/with}} {{#bold}}a{{/bold}}', 'no link a'],
     ['{{replace "5 USD" "USD" "$& $$"}}', '5 $& $$'],
     ['?q={{urlEncode "a&b=(ü) #"}}', '?q=a%26b%3D%28%C3%BC%29%20%23'],
     ['{{groupKey}}', facts.notification.groupKey],

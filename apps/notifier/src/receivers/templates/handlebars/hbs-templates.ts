@@ -10,7 +10,15 @@ import { readJsonValue } from '../render-value';
 import type { MessageFormat, Rendered, TemplateForm, TemplateRun, Templates } from '../templates';
 import { type HbsData, toHbsData } from './hbs-data';
 import { type HbsPartial, toHandlebarsSource, WEBHOOK_PAYLOAD } from './hbs-defaults';
-import { wrapHelper, hbsErrorText, HbsExecution, limitBlocks, syntaxLimitError, useHbsCompiler } from './hbs-execution';
+import {
+  wrapHelper,
+  hbsErrorText,
+  HbsExecution,
+  limitBlocks,
+  preferSection,
+  syntaxLimitError,
+  useHbsCompiler,
+} from './hbs-execution';
 import { createMarkupHelpers, HELPERS } from './hbs-helpers';
 import { LAYOUTS } from './hbs-layouts';
 import { renderWithMessage } from './hbs-message';
@@ -51,8 +59,11 @@ export class HbsTemplates implements Templates {
 
   private engineWith(partials: readonly (HbsPartial & PrecompileOptions)[], form: TemplateForm): Engine {
     const engine = Handlebars.create();
-    for (const [name, helper] of Object.entries({ ...HELPERS, ...createMarkupHelpers(() => this.markup) })) {
+    for (const [name, helper] of Object.entries(HELPERS)) {
       engine.registerHelper(name, wrapHelper(name, helper, this.execution));
+    }
+    for (const [name, helper] of Object.entries(createMarkupHelpers(() => this.markup))) {
+      engine.registerHelper(name, preferSection(name, wrapHelper(name, helper, this.execution), engine));
     }
     limitBlocks(engine, this.execution);
     limitPartials(engine, this.execution);
