@@ -5,7 +5,7 @@ import { createActionTokens } from '@tocsin/notifier/on-call/actions/action-link
 import { LINKED_ALERTS } from '@tocsin/notifier/on-call/actions/linked-alerts';
 import { LinkedAlertsService } from '@tocsin/notifier/on-call/actions/linked-alerts.service';
 import type { Notification } from '@tocsin/notifier/receivers/integration';
-import { isNotifiedAsFiring } from '@tocsin/notifier/storage/notifications/notification-record';
+import { getLoudness, isNotifiedAsFiring } from '@tocsin/notifier/storage/notifications/notification-record';
 import { DiskRowStore } from '@tocsin/notifier/storage/shared-rows/disk-row.store';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 
@@ -21,7 +21,7 @@ export class NightLinks {
 
   /** Returns the tokens of a page, as `NotificationActionsService` does. Updates get none, because no one uses them. */
   createActions({ integration: { receiver }, groupId, pending }: Delivery): Pick<Notification, 'buttons'> {
-    if (pending.loudness !== 'page') return {};
+    if (getLoudness(pending) !== 'page') return {};
     const { decidedAtMs } = pending;
     const firing = pending.alerts.filter(isNotifiedAsFiring);
     const id = this.linkedAlerts.remember(firing.map(({ fingerprint }) => fingerprint));

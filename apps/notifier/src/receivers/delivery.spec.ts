@@ -31,11 +31,16 @@ describe('getDeliveryDeadlineMs', () => {
 
 describe('getAttemptTimeoutMs', () => {
   it.each([
-    ['lasts until the deadline', {}, { deadlineMs: 299_990 }, 300_000],
-    ['is at least ten seconds', {}, { deadlineMs: 5 }, 10_000],
-    ['is the configured timeout', { attemptTimeoutMs: 2_000 }, { deadlineMs: 300_000, loudness: 'page' }, 2_000],
-    ['is 30 seconds for a page', {}, { deadlineMs: 300_000, loudness: 'page' }, 30_000],
-    ['is 30 seconds for an update', {}, { deadlineMs: 300_000, loudness: 'quiet' }, 30_000],
+    ['lasts until the deadline', {}, { deadlineMs: 299_990, kind: 'alerts' }, 300_000],
+    ['is at least ten seconds', {}, { deadlineMs: 5, kind: 'alerts' }, 10_000],
+    [
+      'is the configured timeout',
+      { attemptTimeoutMs: 2_000 },
+      { deadlineMs: 300_000, kind: 'page', isLoud: true, pagedAtMs: 0 },
+      2_000,
+    ],
+    ['is 30 seconds for a page', {}, { deadlineMs: 300_000, kind: 'page', isLoud: true, pagedAtMs: 0 }, 30_000],
+    ['is 30 seconds for an update', {}, { deadlineMs: 300_000, kind: 'update' }, 30_000],
   ] as const)('%s', (_, own, pending, timeoutMs) => {
     expect(getAttemptTimeoutMs(mergeLimits({}, own), pending, 300_000, 0)).toBe(timeoutMs);
   });

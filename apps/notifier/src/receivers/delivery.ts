@@ -2,9 +2,11 @@ import type { RateLimit } from '@tocsin/common/time/token-bucket';
 import type { FailureReason } from '../storage/notifications/failure-reason';
 import type { MissedRecipient } from '../storage/notifications/missed-recipients';
 import {
+  getLoudness,
   isUntried,
   type NotificationRecord,
-  type PendingNotification,
+  type PendingContent,
+  type PendingKind,
   type ReceiverData,
 } from '../storage/notifications/notification-record';
 
@@ -56,7 +58,7 @@ export function shareLimits(limits: DeliveryLimits, notifiers: number): Delivery
  * `GateState.fullAtMs`.
  */
 export function isPageQueued({ pending }: NotificationRecord, limits: DeliveryLimits, fullAtMs = -Infinity): boolean {
-  if (pending?.pagedAtMs === undefined || !isUntried(pending)) return false;
+  if (pending?.kind !== 'page' || !isUntried(pending)) return false;
   return limits.rate !== null || limits.maxInFlight !== null || fullAtMs >= pending.pagedAtMs;
 }
 
@@ -77,12 +79,12 @@ const PAGE_ATTEMPT_TIMEOUT_MS = 30_000;
  */
 export function getAttemptTimeoutMs(
   limits: DeliveryLimits,
-  pending: Pick<PendingNotification, 'deadlineMs' | 'loudness'>,
+  pending: PendingKind & Pick<PendingContent, 'deadlineMs'>,
   groupIntervalMs: number,
   nowMs: number,
 ): number {
   if (limits.attemptTimeoutMs !== null) return limits.attemptTimeoutMs;
-  if (pending.loudness !== undefined) return PAGE_ATTEMPT_TIMEOUT_MS;
+  if (getLoudness(pending) !== null) return PAGE_ATTEMPT_TIMEOUT_MS;
   // `retry_for` moves the notification's deadline, but must not let one attempt block the group for hours.
   const remainingMs = limits.retryForMs === null ? pending.deadlineMs - nowMs : groupIntervalMs;
   return Math.max(Math.ceil(remainingMs / 1000) * 1000, MIN_RETRY_FOR_MS);

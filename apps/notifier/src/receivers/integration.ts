@@ -4,8 +4,10 @@ import type { OnMuted } from '../routing/route';
 import type { DeliveryLimits, DeliveryOutcome } from './delivery';
 import type {
   DeliveredNotification,
+  Loudness,
+  NotifiedAcknowledgement,
   NotifiedAlert,
-  PendingNotification,
+  PendingContent,
   ReceiverData,
 } from '../storage/notifications/notification-record';
 
@@ -86,10 +88,13 @@ export function integrationKey(receiver: string, kind: string, index: number): s
 }
 
 /** One notification to one integration. */
-export interface Notification extends Pick<
-  PendingNotification<NotifiedAlert>,
-  'reason' | 'suppression' | 'acknowledgement' | 'loudness' | 'why'
-> {
+export interface Notification extends Pick<PendingContent, 'reason' | 'suppression'> {
+  /** Present if the notification announces an acknowledgement. `alerts` then lists the newly acknowledged alerts. */
+  readonly acknowledgement?: NotifiedAcknowledgement;
+  /** Absent if the receiver's own sound and priority settings apply. */
+  readonly loudness?: Loudness;
+  /** Why the person is paged. Absent if the notification isn't a page. */
+  readonly why?: string;
   /**
    * A number that increases with each notification for this group and integration. It stays the same across retries, so
    * the idempotency key is derived from it.

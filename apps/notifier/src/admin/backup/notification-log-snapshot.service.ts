@@ -4,7 +4,6 @@ import { Clock } from '@tocsin/common/time/clock';
 import type { SnapshotEntry } from '@tocsin/state/backup/snapshot';
 import { ActiveConfig } from '../../config/active-config';
 import { StateConnection } from '../../storage/connection/state-connection';
-import { isUnreadable } from '../../storage/notifications/notification-record';
 import { RetentionOptions } from '../../storage/shared-rows/retention-options';
 import { withoutPending } from '../../cluster/replica/merge-records';
 import { knownGroups, StatePorts } from '../../cluster/ports/state-ports';
@@ -39,7 +38,7 @@ export class NotificationLogSnapshotService {
       for (const [groupId, recordsByIntegration] of records) {
         const expiresAtMs = groups.has(groupId) ? null : this.clock.nowMs() + groups.recordsKeptMs;
         for (const [integration, record] of recordsByIntegration) {
-          if (!isUnreadable(record)) yield toRecordEntry(groupId, integration, withoutPending(record), expiresAtMs);
+          if (!record.isUnreadable) yield toRecordEntry(groupId, integration, withoutPending(record), expiresAtMs);
         }
       }
     }

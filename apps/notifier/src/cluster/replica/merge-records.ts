@@ -22,7 +22,7 @@ export function withoutPending(record: NotificationRecord): NotificationRecord {
  */
 export function cancelIfOutdated(record: NotificationRecord, outageModeSinceMs: number): NotificationRecord | null {
   const { pending } = record;
-  if (pending === null || pending.pagedAtMs !== undefined || pending.decidedAtMs > outageModeSinceMs) return null;
+  if (pending === null || pending.kind === 'page' || pending.decidedAtMs > outageModeSinceMs) return null;
   return { ...record, pending: null, isCancelled: true };
 }
 

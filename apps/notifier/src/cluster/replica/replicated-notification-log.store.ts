@@ -13,7 +13,6 @@ import type {
 import {
   ESCALATION,
   type GroupRecords,
-  isUnreadable,
   LOST_RECORD,
   NO_RECORD,
   type NotificationRecord,
@@ -129,7 +128,7 @@ export class ReplicatedNotificationLog implements NotificationLog, FailedNotific
    * entry is marked as canceled in case a delivery is still in progress.
    */
   private repaired(groupId: string, records: GroupRecords) {
-    const unreadable = [...records].filter(([, record]) => isUnreadable(record));
+    const unreadable = [...records].filter(([, record]) => record.isUnreadable);
     if (unreadable.length === 0) return records;
     const repaired = new Map(records);
     for (const [integration, { revision, salvagedWithoutData }] of unreadable) {

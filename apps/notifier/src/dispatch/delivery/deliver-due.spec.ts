@@ -480,7 +480,16 @@ describe('a page whose deadline passed before the notifier started', () => {
     const first = await claimFlush();
     await fixture.flush(first);
     const stored = (await records.load([first.id])).records.get(first.id)!.get(KEY)!;
-    const record = { ...stored, pending: { ...stored.pending!, pagedAtMs: startMs - 2, deadlineMs: startMs - 1 } };
+    const record = {
+      ...stored,
+      pending: {
+        ...stored.pending!,
+        kind: 'page' as const,
+        isLoud: true,
+        pagedAtMs: startMs - 2,
+        deadlineMs: startMs - 1,
+      },
+    };
     const changes = [{ integration: KEY, expectedRevision: stored.revision, record }];
     const write = records.write.bind(records);
     await write([{ groupId: first.id, fence: null, changes, arms: [] }]);

@@ -225,7 +225,7 @@ export class DeliveryReportService {
     message: string,
     detail: ValueMap,
   ): void {
-    const { reason, sequence, group, loudness, pagedAtMs } = pending;
+    const { reason, sequence, group } = pending;
     this.timeline.record({
       atMs,
       kind,
@@ -241,7 +241,7 @@ export class DeliveryReportService {
         groupLabels: group.groupLabels,
         ...(messageId !== undefined && { messageId }),
         // The API shows this detail, so it keeps its released name.
-        ...(loudness === 'page' && { calledAtMs: pagedAtMs }),
+        ...(pending.kind === 'page' && pending.isLoud && { calledAtMs: pending.pagedAtMs }),
         ...(group.receiver !== integration.receiver && { groupReceiver: group.receiver }),
         ...detail,
       },

@@ -6,6 +6,8 @@ import {
   NO_RECORD,
   type NotificationRecord,
   type NotifiedAlert,
+  type PendingContent,
+  type PendingKind,
 } from '../../storage/notifications/notification-record';
 import {
   applyDelivery,
@@ -21,6 +23,7 @@ const notifiedAlert = (fingerprint: string, endsAtMs = 0): NotifiedAlert =>
 const pendingOf = (sequence: number, ...alerts: NotifiedAlert[]): ExpandedNotification => ({
   sequence,
   reason: 'first notification',
+  kind: 'alerts',
   decidedAtMs: NOW - 10,
   deadlineMs: NOW + 10_000,
   attempts: 0,
@@ -71,7 +74,7 @@ describe('decideDeliveryStep', () => {
   it('sends an acknowledgement or a page, unless an older attempt has made it unnecessary', () => {
     const acknowledgement = { by: 'bob', atMs: NOW - 20, note: '', untilMs: null };
     const alert = notifiedAlert('a');
-    const stepFor = (pending: Partial<ExpandedNotification>, lastNotified: object) =>
+    const stepFor = (pending: Partial<PendingContent<NotifiedAlert>>, lastNotified: object) =>
       decideDeliveryStep(
         recordWith(
           { ...pendingOf(2, alert), ...pending },
@@ -80,11 +83,17 @@ describe('decideDeliveryStep', () => {
         to(true),
         NOW,
       ).kind;
-    const unreported = { reason: 'acknowledged', acknowledgement, acknowledged: { a: NOW - 20 } } as const;
+    const unreported = {
+      kind: 'acknowledgement',
+      isQuiet: true,
+      reason: 'acknowledged',
+      acknowledgement,
+      acknowledged: { a: NOW - 20 },
+    } as const;
     expect(stepFor(unreported, {})).toBe('send');
     expect(stepFor(unreported, { acknowledged: { a: NOW - 30 } })).toBe('send');
     expect(stepFor(unreported, { acknowledged: { a: NOW - 20 } })).toBe('superseded');
-    const page = { reason: 'not acknowledged', pagedAtMs: NOW - 10 } as const;
+    const page = { kind: 'page', isLoud: true, reason: 'not acknowledged', pagedAtMs: NOW - 10 } as const;
     expect(stepFor(page, {})).toBe('send');
     expect(stepFor(page, { pagedAtMs: NOW - 10 })).toBe('superseded');
     const end = { reason: 'not acknowledged', acknowledged: { a: null } } as const;
@@ -129,7 +138,7 @@ describe('decideDeliveryStep', () => {
     });
   });
 
-  it.each<[string, Partial<ExpandedNotification>, number, string]>([
+  it.each<[string, Partial<PendingContent<NotifiedAlert>>, number, string]>([
     ['drops a notification that was interrupted, for the next flush', {}, NOW + 10_001, 'interrupted'],
     ['fails it if the notifier started before the deadline', {}, NOW + 10_000, 'expired'],
     ['fails it if an attempt had failed', { attempts: 1, lastError: 'refused' }, NOW + 10_001, 'expired'],
@@ -142,9 +151,9 @@ describe('decideDeliveryStep', () => {
     );
   });
 
-  it.each([
-    ['sends a page that waited for a limit', { pagedAtMs: NOW }, 'send'],
-    ['drops any other notification', {}, 'interrupted'],
+  it.each<[string, PendingKind<NotifiedAlert>, string]>([
+    ['sends a page that waited for a limit', { kind: 'page', isLoud: true, pagedAtMs: NOW }, 'send'],
+    ['drops any other notification', { kind: 'alerts' }, 'interrupted'],
   ])('%s if the notifier started after its deadline', (_, changes, kind) => {
     const record = recordWith({ ...pendingOf(2, notifiedAlert('a')), ...changes });
     expect(decideDeliveryStep(record, to(true), NOW + 20_000, NOW + 10_001, Infinity)).toMatchObject({ kind });

@@ -10,9 +10,15 @@ import { combineNotifications, isLater } from '../../storage/notifications/combi
 import { isShortRateLimit, type FailedOutcome, getRequestedWaitMs } from '../../receivers/delivery';
 import type { Integration } from '../../receivers/integration';
 import {
+  amendNotification,
+  assumeUnconfirmedNotification,
+  isAssumed,
+} from '../../storage/notifications/amend-notification';
+import {
   type DeliveredNotification,
   type Failover,
   failPending,
+  findAnnouncedAcknowledgement,
   isInterrupted,
   isNotifiedAsFiring,
   isNotifiedAsUnknown,
@@ -64,11 +70,11 @@ export function decideDeliveryStep(
   const { repeatIntervalMs } = pending.group;
   const input = { firing, resolved, sendResolved, repeatIntervalMs, nowMs: decidedAtMs, onMuted };
   const usual = decideNotification(lastNotified, input);
-  const isOnCall = (pending.acknowledged ?? pending.acknowledgement ?? pending.pagedAtMs) !== undefined;
+  const isOnCall = pending.kind === 'page' || pending.kind === 'acknowledgement' || pending.acknowledged !== undefined;
   const verdict = isOnCall ? withOnCall(usual, pending, lastNotified) : usual;
   if (verdict === 'none') return { kind: 'superseded', next: { ...record, pending: null } };
   // A page can wait for a limit beyond its deadline, so a notifier that has just started must leave it in the queue.
-  const isQueuedPage = pending.pagedAtMs !== undefined && wasDelayedByRateLimit(pending, heldBackUntilMs);
+  const isQueuedPage = pending.kind === 'page' && wasDelayedByRateLimit(pending, heldBackUntilMs);
   if (isInterrupted(pending, startedAtMs, nowMs) && !isQueuedPage)
     return { kind: 'interrupted', next: { ...record, pending: null }, pending };
   // Each notifier gets its request in the first round. Otherwise, the next flush could start with a broken one again.
@@ -135,17 +141,19 @@ function onlyThese(alerts: readonly NotifiedAlert[], wanted: ReadonlySet<Notifie
  */
 function withOnCall(
   verdict: ReturnType<typeof decideNotification>,
-  { reason, acknowledgement, acknowledged = {}, pagedAtMs }: PendingNotification,
+  pending: PendingNotification,
   lastNotified: DeliveredNotification | null,
 ): ReturnType<typeof decideNotification> {
   const known = lastNotified?.acknowledged ?? {};
-  const reported = Object.entries(acknowledged);
+  const reported = Object.entries(pending.acknowledged ?? {});
+  const isAcknowledgement = findAnnouncedAcknowledgement(pending) !== undefined;
   const decided = decideAcknowledgement(verdict, lastNotified, {
-    hasUnreported: acknowledgement !== undefined && reported.some(([name, atMs]) => known[name] !== atMs),
+    hasUnreported: isAcknowledgement && reported.some(([name, atMs]) => known[name] !== atMs),
     isOutdated: reported.some(([name, atMs]) => atMs === null && known[name] !== undefined),
   });
-  if (decided === 'none' && pagedAtMs !== undefined && pagedAtMs !== lastNotified?.pagedAtMs) return reason;
-  return decided === 'repeat interval elapsed' && acknowledgement !== undefined ? 'none' : decided;
+  const isUndeliveredPage = pending.kind === 'page' && pending.pagedAtMs !== lastNotified?.pagedAtMs;
+  if (decided === 'none' && isUndeliveredPage) return pending.reason;
+  return decided === 'repeat interval elapsed' && isAcknowledgement ? 'none' : decided;
 }
 
 /**
@@ -321,17 +329,13 @@ function applyPossibleDelivery(
   // With no earlier notification, the next one is a first notification and lists all alerts anyway.
   if (!isClosing && record.lastNotified === null) return record;
   const { firing, resolved } = splitFingerprints(attempted);
-  // This placeholder is older than any real notification, so it never wins when notifiers merge their records.
-  const unknown = { sequence: 0, atMs: 1, sentAtMs: nowMs, firing: [], resolved: [] };
-  const lastNotified: DeliveredNotification = record.lastNotified ?? unknown;
+  const lastNotified = record.lastNotified ?? assumeUnconfirmedNotification(nowMs);
   const openBefore = openFingerprints(lastNotified);
   const open = unique([...openBefore, ...firing]);
   const ended = new Set(isClosing ? resolved : []);
   const stillFiring = lastNotified.firing.filter((fingerprint) => !ended.has(fingerprint));
   if (open.length === openBefore.length && stillFiring.length === lastNotified.firing.length) return record;
-  // A later time makes this version replace the old one in every notifier's in-memory copy.
-  const atMs = lastNotified.atMs + 1;
-  return { ...record, lastNotified: { ...lastNotified, atMs, firing: stillFiring, open } };
+  return { ...record, lastNotified: amendNotification(lastNotified, { firing: stillFiring, open }) };
 }
 
 /**
@@ -361,7 +365,8 @@ function toDeliveredNotification(
   nowMs: number,
   receiverData: ReceiverData,
 ): DeliveredNotification {
-  const { sequence, reason, alerts, pagedAtMs = previous?.pagedAtMs } = delivered;
+  const { sequence, reason, alerts } = delivered;
+  const pagedAtMs = delivered.kind === 'page' ? delivered.pagedAtMs : previous?.pagedAtMs;
   const isAcknowledgement = reason === 'acknowledged';
   // After a timeout with no data, the receiver's incident stays open and acknowledged.
   const isLeftOpen = reason === 'no data' && !alerts.some(isNotifiedAsFiring);
@@ -376,9 +381,9 @@ function toDeliveredNotification(
   // An acknowledgement update doesn't change which alerts the receiver knows as firing.
   if (isAcknowledgement && previous !== null) return { ...previous, ...common };
   // A first notification starts with an empty list of timed-out alerts. Otherwise, an old timeout would keep the next
-  // resolved notification from closing the receiver's incident. After a lost record, whose placeholder has the sequence
-  // number 0, a first notification is only a repeat.
-  const isNewIncident = reason === 'first notification' && previous?.sequence !== 0;
+  // resolved notification from closing the receiver's incident. After a lost record, a first notification is only
+  // a repeat.
+  const isNewIncident = reason === 'first notification' && !isAssumed(previous);
   const withoutData = updateNoDataAlerts(alerts, isNewIncident ? null : previous);
   const { firing, resolved } = splitFingerprints(delivered);
   const awaited = delivered.withheld?.awaited;

@@ -1,5 +1,6 @@
 import { isResolved } from '@tocsin/labels/alert';
 import type { AlertView } from '../../storage/alerts/alert-store';
+import { amendNotification } from '../../storage/notifications/amend-notification';
 import { type NotificationRecord, openFingerprints } from '../../storage/notifications/notification-record';
 
 /**
@@ -19,7 +20,8 @@ export function clearFailure(record: NotificationRecord, alerts: AlertView, nowM
     return alert !== undefined && !isResolved(alert, nowMs) && alert.startsAtMs <= lastNotified.atMs;
   });
   if (firing.length === lastNotified.firing.length) return cleared;
-  // A later time makes this version replace the old one in every notifier's in-memory copy.
-  const atMs = lastNotified.atMs + 1;
-  return { ...cleared, lastNotified: { ...lastNotified, atMs, firing, open: openFingerprints(lastNotified) } };
+  return {
+    ...cleared,
+    lastNotified: amendNotification(lastNotified, { firing, open: openFingerprints(lastNotified) }),
+  };
 }

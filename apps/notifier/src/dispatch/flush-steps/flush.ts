@@ -9,18 +9,21 @@ import { resolvedText, whyResolved } from '../../storage/alerts/why-resolved';
 import { SENDER_STOPPED } from '../../storage/notifications/alert-references';
 import type { Escalation } from '../../storage/notifications/escalation';
 import type { Integration } from '../../receivers/integration';
+import { amendNotification } from '../../storage/notifications/amend-notification';
 import type { RecordChange } from '../../storage/notifications/notification-log';
 import {
+  type AcknowledgementSummary,
   type DeliveredNotification,
   ESCALATION,
   type NotificationRecord,
+  type NotifiedAcknowledgement,
   type NotifiedAlert,
   type NotifiedGroup,
   type NotifiedResolution,
   type NotifyVerdict,
-  type PendingNotification,
+  type PageDetails,
+  type PendingContent,
   type SuppressionNote,
-  type AcknowledgementSummary,
 } from '../../storage/notifications/notification-record';
 import { findSuppressed, type SuppressedBy, type Suppression } from '../../suppression/suppression';
 import type { GroupRef } from '../groups';
@@ -43,9 +46,7 @@ export interface FlushState {
 
 /** The optional fields that a `NotificationDraft` passes on to its `PendingNotification`. */
 type DraftNotificationFields = {
-  readonly [
-    Name in 'withheld' | 'suppression' | 'acknowledgement' | 'acknowledged' | 'loudness' | 'why' | 'pagedAtMs'
-  ]?: PendingNotification<NotifiedAlert>[Name] | undefined;
+  readonly [Name in 'withheld' | 'suppression' | 'acknowledged']?: PendingContent[Name] | undefined;
 };
 
 /** The notification that one integration would get, while the flush steps are still deciding on it. */
@@ -53,6 +54,10 @@ export interface NotificationDraft extends DraftNotificationFields {
   readonly integration: FlushedIntegration;
   readonly record: NotificationRecord;
   readonly verdict: NotifyVerdict;
+  /** Set once the escalation has made the notification a page. */
+  readonly page?: PageDetails;
+  /** Set if the notification announces an acknowledgement. */
+  readonly acknowledgement?: NotifiedAcknowledgement | undefined;
   /** Alerts that are left out because they are suppressed. */
   readonly suppressed: Pick<AlertsByState, 'suppressedFiring' | 'suppressedResolved'>;
   readonly firing: readonly StoredAlert[];
@@ -76,8 +81,7 @@ export interface NotificationDraft extends DraftNotificationFields {
 export function amendRecord(record: NotificationRecord, amendment: Partial<DeliveredNotification>): NotificationRecord {
   const { lastNotified } = record;
   if (lastNotified === null) return record;
-  // A later time makes this version replace the old one in every notifier's in-memory copy.
-  return { ...record, lastNotified: { ...lastNotified, ...amendment, atMs: lastNotified.atMs + 1 } };
+  return { ...record, lastNotified: amendNotification(lastNotified, amendment) };
 }
 
 /** One stage in deciding who a flush notifies, similar to a stage of Alertmanager's notification pipeline. */

@@ -1,5 +1,6 @@
 import { isResolved } from '@tocsin/labels/alert';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
+import { assumeLostNotification } from '../../storage/notifications/amend-notification';
 import {
   ESCALATION,
   type GroupRecords,
@@ -23,7 +24,7 @@ export function assumeOpenIfHistoryLost(
     const open = members.filter((alert) => isResolved(alert, nowMs)).map(({ fingerprint }) => fingerprint);
     const { salvagedWithoutData: withoutData, ...others } = record;
     if (open.length === 0 && withoutData === undefined) continue;
-    const assumed = { sequence: 0, atMs: nowMs, firing: [], resolved: [], open, ...(withoutData && { withoutData }) };
+    const assumed = { ...assumeLostNotification(open, nowMs), ...(withoutData && { withoutData }) };
     changed ??= new Map(records);
     changed.set(integration, { ...others, lastNotified: assumed });
   }

@@ -10,8 +10,8 @@ const RINGING_VERDICTS: ReadonlySet<NotifyVerdict> = new Set([
 
 /** The flush step that drops all updates for integrations that can't be quiet, such as a phone. */
 export const dropUpdates = forEachDraft((draft, flush) => {
-  const { integration, pagedAtMs, keepsPending, verdict } = draft;
-  if (!integration.takesOnlyPages || keepsPending || pagedAtMs !== undefined) return draft;
+  const { integration, page, keepsPending, verdict } = draft;
+  if (!integration.takesOnlyPages || keepsPending || page !== undefined) return draft;
   if (integration.isOwn && RINGING_VERDICTS.has(verdict) && flush.members.unacknowledged.length > 0) return draft;
   return forgetResolved({ ...draft, verdict: verdict === 'muted' ? verdict : 'none' }, flush);
 });

@@ -5,6 +5,7 @@ import { buildPolicy } from '../../on-call/policies/escalation-policy';
 import { anAcknowledgement } from '../../on-call/testing/an-acknowledgement';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
 import { DEFAULT_LIMITS } from '../../receivers/delivery';
+import { mapAlertLists } from '../../storage/notifications/alert-references';
 import type { Escalation } from '../../storage/notifications/escalation';
 import {
   NO_RECORD,
@@ -24,8 +25,8 @@ const NOW = 1_000_000;
 function deliver({ changes: [change], alertsByIntegration }: FlushDecision): NotificationRecord {
   if (!change?.record.pending) throw new Error('expected a pending notification');
   const alerts = alertsByIntegration.get(change.integration) ?? [];
-  const { acknowledgement: _, ...pending } = change.record.pending;
-  return applyDelivery(change.record, { ...pending, alerts }, NOW);
+  const pending = mapAlertLists(change.record.pending, () => alerts);
+  return applyDelivery(change.record, pending, NOW);
 }
 const ONCE = { repeat: 0, repeatAfterMs: null };
 const group: NotifiedGroup = {
@@ -92,6 +93,7 @@ const listNotifiedAlerts = (...firing: string[]): NotificationRecord => ({
 const pendingWith = (attempts: number): PendingNotification => ({
   sequence: 51,
   reason: 'first notification',
+  kind: 'alerts',
   decidedAtMs: 0,
   deadlineMs: NOW + 1,
   attempts,
@@ -150,6 +152,7 @@ describe('decideFlush', () => {
     expect(change?.record).toMatchObject({ sequence: NOW, lastNotified: null, isCancelled: false });
     expect(change?.record.pending).toMatchObject({
       sequence: NOW,
+      kind: 'alerts',
       decidedAtMs: NOW,
       deadlineMs: NOW + 300_000,
       attempts: 0,
@@ -261,7 +264,8 @@ describe('decideFlush, while a page is being sent', () => {
   const page: PendingNotification = {
     ...pendingWith(0),
     alerts: [buildNotifiedAlert(stored('a'), NOW)],
-    loudness: 'page',
+    kind: 'page',
+    isLoud: true,
     pagedAtMs,
   };
   const decideFor = (...members: StoredAlert[]) =>
@@ -276,7 +280,7 @@ describe('decideFlush, while a page is being sent', () => {
 
   it('replaces it only with a page, with the alerts that have joined', () => {
     const pending = decideFor(stored('a'), stored('b'))?.record.pending;
-    expect(pending).toMatchObject({ loudness: 'page', pagedAtMs });
+    expect(pending).toMatchObject({ kind: 'page', isLoud: true, pagedAtMs });
     expect(pending?.alerts.map(({ fingerprint }) => fingerprint)).toEqual(['a', 'b']);
   });
 

@@ -6,7 +6,6 @@ import { getDeliveryDeadlineMs, isPageQueued } from '../../receivers/delivery';
 import type { Escalation } from '../../storage/notifications/escalation';
 import type { RecordChange } from '../../storage/notifications/notification-log';
 import {
-  summarizeAcknowledgements,
   type AlertReference,
   ESCALATION,
   failPending,
@@ -17,7 +16,9 @@ import {
   type NotificationRecord,
   type NotifiedAlert,
   type NotifyVerdict,
+  type PendingKind,
   type PendingNotification,
+  summarizeAcknowledgements,
 } from '../../storage/notifications/notification-record';
 import { inheritFailover, keepsTimingOut } from '../failover/failover';
 import { closeMuted } from './close-muted';
@@ -167,9 +168,8 @@ function applyDraft(
   toStored: (created: PendingNotification<NotifiedAlert>) => PendingNotification,
 ): NotificationRecord {
   const { nowMs, group, groupIntervalMs } = context;
-  const { integration, record, verdict, firing, resolved, alerts, withheld, suppression } = draft;
-  const { acknowledgement, acknowledged, loudness = 'quiet', why, pagedAtMs } = draft;
-  const { sendResolved, limits, onMuted, isOwn, ignoresAcknowledgements } = integration;
+  const { integration, record, verdict, firing, resolved, alerts, withheld, suppression, acknowledged } = draft;
+  const { sendResolved, limits, onMuted, ignoresAcknowledgements } = integration;
   if (draft.keepsPending) return record;
   const hadPending = record.pending !== null;
   const base = withoutPending(record, integration, context);
@@ -209,15 +209,17 @@ function applyDraft(
     // Without `send_resolved`, nothing would ever remove an alert from the list of open ones.
     ...(onMuted === 'close' && sendResolved && { onMuted }),
     ...(suppression && { suppression }),
-    ...(acknowledgement && { acknowledgement }),
     ...(acknowledged && { acknowledged }),
-    // The group's own receiver keeps its configured priority, unless it is paged because everyone else is unreachable.
-    ...((!isOwn || draft.loudness) && { loudness }),
-    ...(why && { why }),
-    ...(pagedAtMs !== undefined && { pagedAtMs }),
+    ...decideKind(draft),
     group,
   };
   return { ...base, sequence, pending: toStored(pending), isCancelled: false };
+}
+
+function decideKind({ page, acknowledgement, integration: { isOwn } }: NotificationDraft): PendingKind<NotifiedAlert> {
+  if (page) return { kind: 'page', ...page, ...(acknowledgement && { acknowledgement }) };
+  if (acknowledgement) return { kind: 'acknowledgement', acknowledgement, isQuiet: !isOwn };
+  return { kind: isOwn ? 'alerts' : 'update' };
 }
 
 function withoutAcknowledger(alert: NotifiedAlert): NotifiedAlert {

@@ -5,6 +5,7 @@ import { mapValues } from '@tocsin/common/records';
 import type { GroupIndex, GroupRef } from '../../dispatch/groups';
 import type { IntegrationRegistry } from '../../receivers/configured.integration';
 import type { AlertView } from '../../storage/alerts/alert-store';
+import { getAmendedTimeMs } from '../../storage/notifications/amend-notification';
 import type { Escalation } from '../../storage/notifications/escalation';
 import type { RecordChange } from '../../storage/notifications/notification-log';
 import {
@@ -146,8 +147,7 @@ function continueContact(
   const pagedAtMs = findMax(selectRunning(sources), ({ records }) => records.get(key)?.lastNotified?.pagedAtMs ?? 0);
   const lastNotified: DeliveredNotification = {
     ...latest,
-    // Other notifiers update their in-memory copy of the last notification only if the new one has a later time.
-    atMs: Math.max(latest.atMs, (current.lastNotified?.atMs ?? 0) + 1),
+    atMs: Math.max(latest.atMs, getAmendedTimeMs(current.lastNotified)),
     firing: unique(parts.flatMap(({ firing }) => firing)),
     open: unique(parts.flatMap(openFingerprints)),
     ...(pagedAtMs > 0 && { pagedAtMs }),

@@ -35,7 +35,8 @@ export function getDelayEndMs({ afterMs = 0 }: Contact, { atMs, firstMs = atMs }
 export function getContactDueMs(contact: Contact, page: Page, state: ContactState): number {
   const { records, nowMs } = state;
   const record = records.get(contact.key) ?? NO_RECORD;
-  if (hasAccepted(record, page.atMs, nowMs) || record.pending?.pagedAtMs === page.atMs) return Infinity;
+  const isBeingSent = record.pending?.kind === 'page' && record.pending.pagedAtMs === page.atMs;
+  if (hasAccepted(record, page.atMs, nowMs) || isBeingSent) return Infinity;
   const dueMs = getPlannedMs(contact, page, state);
   // A failure before the due time belongs to an update or another page. One in the future predates a clock correction.
   const failedMs = record.lastFailed?.atMs ?? -Infinity;

@@ -16,7 +16,7 @@ describe('getSendableMs, five minutes after a page', () => {
     ['is the end of the wait once an attempt has failed', { rate: RATE }, { attempts: 1, queuedMs: 90_000 }, 90_000],
     ["is not moved by the receiver's rate limit", { rate: RATE }, { waits: 1 }, 0],
   ])('%s', (_, limits, fields, expectedMs, fullAtMs = undefined) => {
-    const pending = { pagedAtMs: PAGED_MS, attempts: 0, ...fields } as PendingNotification;
+    const pending = { kind: 'page', pagedAtMs: PAGED_MS, attempts: 0, ...fields } as PendingNotification;
     const context = {
       integrations: [
         { key: 'alice/ntfy/0', kind: 'ntfy', receiver: 'alice', limits: { ...DEFAULT_LIMITS, ...limits } },

@@ -3,7 +3,13 @@ import { describe, expect, it } from 'vitest';
 import { aStoredAlert } from '../../app/testing/an-alert';
 import type { StoredAlert } from '../alerts/alert-store';
 import { expandNotification, hasReferencedAlerts, mapAlertLists, toAlertReference } from './alert-references';
-import { isNotifiedAsUnknown, NO_RECORD, type NotifiedAlert, type PendingNotification } from './notification-record';
+import {
+  isNotifiedAsUnknown,
+  NO_RECORD,
+  type NotifiedAlert,
+  type PendingContent,
+  type PendingNotification,
+} from './notification-record';
 import { decodeRecord, encodeRecord } from './record-codec';
 
 const STORED = aStoredAlert({ alertname: 'DiskFull' }, { annotations: { summary: '91%' }, endsAtOffsetMin: 60 });
@@ -14,10 +20,10 @@ function notified(stored: StoredAlert, changes: Partial<NotifiedAlert> = {}): No
   return { ...fields, endsAtMs: 0, ...changes };
 }
 
-function aPending(fields: Partial<PendingNotification<NotifiedAlert>>): PendingNotification<NotifiedAlert> {
+function aPending(fields: Partial<PendingContent<NotifiedAlert>>): PendingNotification<NotifiedAlert> {
   const labels = { groupLabels: {}, routeLabels: {} };
   const group = { receiver: 'r', groupKey: 'k', ...labels, repeatIntervalMs: 1, partition: 'p', revision: 1 };
-  const attempt = { decidedAtMs: 1, deadlineMs: 2, attempts: 0, lastError: null };
+  const attempt = { kind: 'alerts' as const, decidedAtMs: 1, deadlineMs: 2, attempts: 0, lastError: null };
   return { sequence: 1, reason: 'first notification', ...attempt, alerts: [], group, ...fields };
 }
 
@@ -50,7 +56,12 @@ describe('a stored notification', () => {
   it('refers to the alerts of an acknowledgement too', () => {
     const lists = { unacknowledged: [notified(OTHER)], knownAlerts: [notified(STORED), notified(OTHER)] };
     const acknowledgement = { by: 'bob', atMs: 1, note: '', untilMs: null, ...lists };
-    const created = aPending({ alerts: [notified(STORED)], acknowledgement });
+    const created = {
+      ...aPending({ alerts: [notified(STORED)] }),
+      kind: 'acknowledgement',
+      acknowledgement,
+      isQuiet: false,
+    } as const;
     expect(encode(created)).not.toMatch(/DiskFull|Other|91%/);
     expect(expandNotification(store(created), view(STORED, OTHER))).toEqual(created);
     expect(hasReferencedAlerts(view(STORED), store(created))).toBe(false);

@@ -4,6 +4,7 @@ import type { Labels } from '@tocsin/labels/label-set';
 import type { AlertView, StoredAlert } from '../alerts/alert-store';
 import {
   type AlertReference,
+  findAnnouncedAcknowledgement,
   isNotifiedAsFiring,
   isNotifiedAsUnknown,
   type NotifiedAcknowledgement,
@@ -28,7 +29,7 @@ export function toAlertReference(alert: NotifiedAlert): AlertReference {
 export function hasReferencedAlerts(alerts: Pick<AlertView, 'get'>, pending: PendingNotification): boolean {
   const isPresent = ({ fingerprint, version }: AlertReference): boolean =>
     (alerts.get(fingerprint)?.version ?? -1) >= version;
-  const { unacknowledged = [], knownAlerts = [] } = pending.acknowledgement ?? {};
+  const { unacknowledged = [], knownAlerts = [] } = findAnnouncedAcknowledgement(pending) ?? {};
   return pending.alerts.every(isPresent) && unacknowledged.every(isPresent) && knownAlerts.every(isPresent);
 }
 
@@ -62,16 +63,24 @@ export function mapAlertLists<From, To>(
   pending: PendingNotification<From>,
   convert: (alerts: readonly From[]) => readonly To[],
 ): PendingNotification<To> {
-  const { acknowledgement } = pending;
   const alerts = convert(pending.alerts);
-  if (acknowledgement === undefined) return { ...(pending as Omit<typeof pending, 'acknowledgement'>), alerts };
-  const { unacknowledged, knownAlerts, ...summary } = acknowledgement;
-  const converted: NotifiedAcknowledgement<To> = {
+  if (pending.kind === 'alerts' || pending.kind === 'update') return { ...pending, alerts };
+  if (pending.kind === 'acknowledgement') {
+    return { ...pending, alerts, acknowledgement: mapAcknowledgement(pending.acknowledgement, convert) };
+  }
+  const { acknowledgement, ...page } = pending;
+  return { ...page, alerts, ...(acknowledgement && { acknowledgement: mapAcknowledgement(acknowledgement, convert) }) };
+}
+
+function mapAcknowledgement<From, To>(
+  { unacknowledged, knownAlerts, ...summary }: NotifiedAcknowledgement<From>,
+  convert: (alerts: readonly From[]) => readonly To[],
+): NotifiedAcknowledgement<To> {
+  return {
     ...summary,
     ...(unacknowledged && { unacknowledged: convert(unacknowledged) }),
     ...(knownAlerts && { knownAlerts: convert(knownAlerts) }),
   };
-  return { ...pending, alerts, acknowledgement: converted };
 }
 
 const copyNotified = notifiedFields.copier<Pick<AlertReference, 'fingerprint' | 'endsAtMs' | 'version'>>(

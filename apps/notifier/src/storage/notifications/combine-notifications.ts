@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { unique } from '@tocsin/common/collections';
+import { amendNotification } from './amend-notification';
 import { type DeliveredNotification, openFingerprints } from './notification-record';
 
 /** No acknowledgement has this time, so it marks what the receiver shows for an alert as possibly outdated. */
@@ -54,10 +55,7 @@ export function combineNotifications(
   const isTie = !isLater(later, earlier) && !isDeepStrictEqual(later, earlier);
   if (addsNothing && !isTie) return later;
   const hasOpen = later.open !== undefined || earlier.open !== undefined || open.length > firing.length;
-  // The result is newer than both inputs, so that it replaces them in every notifier's in-memory copy.
-  return {
-    ...later,
-    atMs: later.atMs + 1,
+  return amendNotification(later, {
     firing,
     resolved,
     ...(hasOpen && { open }),
@@ -65,7 +63,7 @@ export function combineNotifications(
     ...(maybeAcknowledged.length > 0 && {
       acknowledged: { ...later.acknowledged, ...Object.fromEntries(maybeAcknowledged) },
     }),
-  };
+  });
 }
 
 /** Returns the fingerprints of the alerts that the receiver may consider resolved. */

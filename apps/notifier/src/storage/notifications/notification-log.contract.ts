@@ -424,6 +424,8 @@ export function aPendingNotification(sequence: number): PendingNotification {
   return {
     sequence,
     reason: 'first notification',
+    kind: 'acknowledgement',
+    isQuiet: true,
     decidedAtMs: 1_000,
     deadlineMs: 2_000,
     attempts: 1,

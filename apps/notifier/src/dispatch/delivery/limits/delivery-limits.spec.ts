@@ -25,6 +25,7 @@ async function storePending(groupId: string): Promise<void> {
   const pending: PendingNotification = {
     sequence: nowMs,
     reason: 'first notification',
+    kind: 'alerts',
     decidedAtMs: nowMs,
     deadlineMs: nowMs + 60_000,
     attempts: 0,

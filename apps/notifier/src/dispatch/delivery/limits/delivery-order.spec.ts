@@ -31,7 +31,7 @@ describe('getFloodPlace', () => {
   ])('tells whether %s stands back', (_, names, isDelayed) => expect(getPlace(names).delayMs > 0).toBe(isDelayed));
 
   it('never makes a notification wait while its integration has room', () => {
-    const record = { ...NO_RECORD, pending: { loudness: 'page' } as PendingNotification };
+    const record = { ...NO_RECORD, pending: { kind: 'page', isLoud: true } as PendingNotification };
     expect(getDeliveryDueMs(record, [], 0, getPlace(['Flood'], 'ffffff'))).toBeLessThan(0);
   });
 });
@@ -46,13 +46,13 @@ describe('getDeliveryDueMs', () => {
   const first = withPending({ reason: 'first notification' });
 
   it('orders notifications by their kind, by whether their name floods, and then by severity', () => {
-    const pages = [first, withPending({ loudness: 'page' })];
+    const pages = [first, withPending({ kind: 'page', isLoud: true })];
     const followUps = [
       withPending({}),
       withPending({ attempts: 1 }),
       { ...first, lastNotified: null, lastFailed: {} as NotificationRecord['lastFailed'] },
     ];
-    const updates = [withPending({ loudness: 'quiet' })];
+    const updates = [withPending({ kind: 'update' })];
     const flood = { rangeMs: 86_400_000, delayMs: 86_400_000 };
     const listLevels = (records: NotificationRecord[], place?: typeof flood) =>
       SEVERITIES.map((severity) => records.map((record) => getDeliveryDueMs(record, [anAlert(severity)], 0, place)));
@@ -74,7 +74,7 @@ describe('getDeliveryDueMs', () => {
   it.each([
     ['first notification', 41, first],
     ['follow-up', 68, withPending({})],
-    ['update', 147, withPending({ loudness: 'quiet' })],
+    ['update', 147, withPending({ kind: 'update' })],
   ])("lets no new page overtake a huge flood's %s of a warning after %i hours", (_, hours, record) => {
     const alerts = [anAlert('warning')];
     const lastPlace = getFloodPlace('ffffff', alerts, () => 1_000_000);
@@ -100,7 +100,7 @@ describe('getDeliveryDueMs', () => {
 });
 
 describe('getCallDueMs', () => {
-  const page = { ...NO_RECORD, pending: { loudness: 'page' } as PendingNotification };
+  const page = { ...NO_RECORD, pending: { kind: 'page', isLoud: true } as PendingNotification };
   const getDueMs = (severity: string, delayMs: number) =>
     getCallDueMs(page, [{ labels: { severity } }], 0, { rangeMs: delayMs, delayMs });
   // The places of 3,000 groups with the same alert name.

@@ -3,6 +3,7 @@ import { addCount } from '@tocsin/common/collections';
 import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { getSeverityRank, getTopSeverityRank, SEVERITIES } from '@tocsin/labels/severity';
 import {
+  getLoudness,
   isNotifiedAsFiring,
   type NotificationRecord,
   type NotifiedAlert,
@@ -135,7 +136,7 @@ export function getDeliveryDueMs(
  * up, so that groups that always fail can't keep the others waiting.
  */
 function raisesSeverity(record: NotificationRecord, firing: readonly RankedAlert[], rank: number): boolean {
-  if (firing.length === 0 || record.lastFailed !== null || record.pending?.loudness === 'quiet') return false;
+  if (firing.length === 0 || record.lastFailed !== null || getLoudness(record.pending) === 'quiet') return false;
   const notified = new Set(record.lastNotified?.firing);
   return !firing.some((alert) => notified.has(alert.fingerprint) && getSeverityRank(alert) === rank);
 }
@@ -149,13 +150,13 @@ function getOffsetMs(record: NotificationRecord, rank: number, flood: FloodPlace
     const scale = Math.min(1, FLOOD_SEVERITY_STEP_MS / flood.rangeMs);
     return FLOOD_PAGES_MS + rank * FLOOD_SEVERITY_STEP_MS + Math.floor((flood.delayMs - 1) * scale);
   }
-  if (record.pending?.loudness === 'quiet') return (isRare ? RARE_UPDATES_MS : FLOOD_UPDATES_MS) + severityMs;
+  if (getLoudness(record.pending) === 'quiet') return (isRare ? RARE_UPDATES_MS : FLOOD_UPDATES_MS) + severityMs;
   return (isRare ? RARE_FOLLOW_UPS_MS : FLOOD_FOLLOW_UPS_MS) + severityMs;
 }
 
 /** Returns whether the pending notification is a page, or a group's first notification that has never failed. */
 function isPageOrFirst({ pending, lastFailed }: NotificationRecord): boolean {
-  if (pending?.loudness === 'page') return true;
+  if (getLoudness(pending) === 'page') return true;
   return pending?.reason === 'first notification' && pending.attempts === 0 && lastFailed === null;
 }
 

@@ -4,7 +4,11 @@ import type { LeasedClaim } from '@tocsin/state/due-queue/due-runner';
 import type { ExpandedNotification } from '../../../storage/notifications/alert-references';
 import { type FailedOutcome, getDeliveryDeadlineMs, isShortRateLimit } from '../../../receivers/delivery';
 import { DeliveryQueue } from '../../../storage/notifications/due-queues';
-import { isNotifiedAsFiring, type NotificationRecord } from '../../../storage/notifications/notification-record';
+import {
+  getLoudness,
+  isNotifiedAsFiring,
+  type NotificationRecord,
+} from '../../../storage/notifications/notification-record';
 import { ActiveDispatch } from '../../active-dispatch';
 import { decideFailover, type FailoverDecision } from '../../failover/failover';
 import { Peers } from '../../failover/peers';
@@ -124,7 +128,7 @@ export class ScheduleRetryService {
     retryAtMs: number | null,
     placeMs: number,
   ): number | null {
-    if (retryAtMs === null || record.pending?.loudness !== 'page') return retryAtMs;
+    if (retryAtMs === null || getLoudness(record.pending) !== 'page') return retryAtMs;
     const limitedUntilMs = this.gates.state(key)?.rateLimitedUntilMs ?? -Infinity;
     return limitedUntilMs >= retryAtMs ? placeMs : retryAtMs;
   }

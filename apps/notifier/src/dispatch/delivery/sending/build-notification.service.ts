@@ -2,6 +2,8 @@ import { Injectable } from '@nestjs/common';
 import type { ExpandedNotification } from '../../../storage/notifications/alert-references';
 import type { Notification } from '../../../receivers/integration';
 import {
+  findAnnouncedAcknowledgement,
+  getLoudness,
   isNotifiedAsFiring,
   type NotificationRecord,
   type NotifiedAlert,
@@ -34,7 +36,7 @@ export class BuildNotificationService {
     nowMs: number,
   ): Notification {
     const { pending } = delivery;
-    const { acknowledgement } = pending;
+    const acknowledgement = findAnnouncedAcknowledgement(pending);
     const mayAct = acknowledgement ? acknowledgement.unacknowledged !== undefined : alerts.some(isNotifiedAsFiring);
     // A phone call gets one link for all its pages.
     const actions = mayAct && !integration.takesOnlyPages ? this.actions?.createActions(delivery) : undefined;
@@ -43,7 +45,7 @@ export class BuildNotificationService {
     return {
       ...buildNotification(pending, alerts, record, needsFallback(record, nowMs)),
       ...noteEndedSilences(delivery, this.silences, onCall),
-      ...(pending.loudness && { timeZone: onCall.findZone(integration.receiver, pending.decidedAtMs).name }),
+      ...(getLoudness(pending) && { timeZone: onCall.findZone(integration.receiver, pending.decidedAtMs).name }),
       ...(groupReceiver !== integration.receiver && { groupReceiver }),
       ...(this.active.config.people.includes(integration.receiver) && { isForPerson: true as const }),
       ...(acknowledgement && actions ? { alarmActions: actions } : actions),
@@ -63,7 +65,9 @@ export function buildNotification(
   { lastNotified }: NotificationRecord,
   useFallback: boolean,
 ): Notification {
-  const { reason, sequence, group, suppression, acknowledgement, loudness, why } = pending;
+  const { reason, sequence, group, suppression } = pending;
+  const acknowledgement = findAnnouncedAcknowledgement(pending);
+  const loudness = getLoudness(pending);
   return {
     reason,
     sequence,
@@ -76,7 +80,7 @@ export function buildNotification(
     ...(suppression && reason.startsWith('muted by') && { suppression }),
     ...(acknowledgement && { acknowledgement }),
     ...(loudness && { loudness }),
-    ...(why && { why }),
+    ...(pending.kind === 'page' && pending.why && { why: pending.why }),
     ...(useFallback && { useFallback }),
   };
 }

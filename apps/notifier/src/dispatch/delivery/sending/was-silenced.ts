@@ -1,5 +1,5 @@
 import type { Notification } from '../../../receivers/integration';
-import type { NotifiedAlert } from '../../../storage/notifications/notification-record';
+import { findAnnouncedAcknowledgement, type NotifiedAlert } from '../../../storage/notifications/notification-record';
 import { describeEndedSilences } from '../../../suppression/silences/ended-silences';
 import type { SilenceLookup } from '../../../suppression/silences/silence-lookup';
 import type { GroupOnCall } from '../../flush-steps/flush';
@@ -17,12 +17,12 @@ export function noteEndedSilences(
   silences: Pick<SilenceLookup, 'isEmpty' | 'findLastEnded'>,
   onCall: GroupOnCall,
 ): Pick<Notification, 'why' | 'wasSilenced'> {
-  if (silences.isEmpty || pending.acknowledgement !== undefined) return {};
-  const { decidedAtMs, pagedAtMs, why = '' } = pending;
+  if (silences.isEmpty || findAnnouncedAcknowledgement(pending) !== undefined) return {};
+  const { decidedAtMs } = pending;
   const findEnded = ({ labels, startsAtMs }: NotifiedAlert) =>
     silences.findLastEnded(labels, Math.max(startsAtMs, previous?.atMs ?? 0), decidedAtMs);
   const zone = onCall.findZone(integration.receiver, decidedAtMs);
   const text = describeEndedSilences(pending.alerts, findEnded, zone, decidedAtMs);
   if (text === '') return {};
-  return pagedAtMs === undefined ? { wasSilenced: text } : { why: `${why} ${text}`.trim() };
+  return pending.kind === 'page' ? { why: `${pending.why ?? ''} ${text}`.trim() } : { wasSilenced: text };
 }
