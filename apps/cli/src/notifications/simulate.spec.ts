@@ -85,6 +85,7 @@ escalation_policies: { pager: { steps: [{ notify: [person: alice] }] } }`;
     ]);
     const json = (await simulate(night, flag, '--output=json')).join('');
     expect(json).toMatch(/"loudness": "call".*"loudness": "quiet"/);
+    expect(json).toMatch(/"calledAtMs": \d+/);
   });
 
   it('adds labels, group keys, fingerprints, and the timeline with --verbose', async () => {

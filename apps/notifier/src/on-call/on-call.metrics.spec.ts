@@ -1,8 +1,7 @@
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { toMetricDocRow, documentedMetrics } from '@tocsin/common/testing/metrics-doc';
 import { describe, expect, it } from 'vitest';
-import type { FailedNotificationEntry } from '../storage/notifications/notification-log';
-import { ESCALATION } from '../storage/notifications/notification-record';
+import { type FailedNotificationEntry, PEOPLE_ON_CALL } from '../storage/notifications/notification-log';
 import {
   AcknowledgementsMetrics,
   acknowledgementsMetrics,
@@ -22,7 +21,7 @@ describe('onCallMetrics', () => {
     const registry = new MetricsRegistry(false);
     const active = { config: { schedules: [aSchedule('db', { startLocalMs: 1_000 }), aSchedule('web')] } };
     let nowMs = 999;
-    const entries = [{ integration: ESCALATION } as FailedNotificationEntry];
+    const entries = [{ integration: PEOPLE_ON_CALL } as FailedNotificationEntry];
     const records = { failedNotifications: async () => ({ entries, next: null }) };
     observeOnCall({ registry, active, records, clock: { nowMs: () => nowMs } });
     expect(await registry.metrics()).toContain('tocsin_oncall_unreachable 1');

@@ -2,8 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { counter, gauge } from '@tocsin/common/metrics/metric-definition';
 import { MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
 import type { Clock } from '@tocsin/common/time/clock';
-import type { FailedNotificationIndex } from '../storage/notifications/notification-log';
-import { ESCALATION } from '../storage/notifications/notification-record';
+import { type FailedNotificationIndex, isEscalationFailure } from '../storage/notifications/notification-log';
 import { type Schedule, findShift } from './schedules/schedule';
 
 /** The definitions of the gauges for unreachable people and for gaps in on-call schedules. */
@@ -38,7 +37,7 @@ export function observeOnCall({ registry, active, records, clock }: OnCallState)
   const { uncovered, unreachable } = registerMetrics(registry, onCallMetrics);
   registry.beforeScrape(async () => {
     const { entries } = await records.failedNotifications(MAX_FAILED, '');
-    unreachable.set(entries.some(({ integration }) => integration === ESCALATION) ? 1 : 0);
+    unreachable.set(entries.some(isEscalationFailure) ? 1 : 0);
     uncovered.reset();
     for (const schedule of active.config.schedules) {
       uncovered.set({ schedule: schedule.name }, findShift(schedule, clock.nowMs()).person === null ? 1 : 0);

@@ -7,6 +7,7 @@ import { StateConnection } from '../../storage/connection/state-connection';
 import { RetentionOptions } from '../../storage/shared-rows/retention-options';
 import { withoutPending } from '../../cluster/replica/merge-records';
 import { knownGroups, StatePorts } from '../../cluster/ports/state-ports';
+import { toGroupRows } from '../../storage/notifications/record-rows';
 import { toRecordEntry } from './notifier-entries';
 
 /** The number of groups or failed notifications in one read. */
@@ -35,9 +36,9 @@ export class NotificationLogSnapshotService {
     const groups = knownGroups(this.active, this.options.dataRetentionMs);
     for (const batch of chunk(groupIds, READ_COUNT)) {
       const { records } = await this.ports.records.load(batch);
-      for (const [groupId, recordsByIntegration] of records) {
+      for (const [groupId, ofGroup] of records) {
         const expiresAtMs = groups.has(groupId) ? null : this.clock.nowMs() + groups.recordsKeptMs;
-        for (const [integration, record] of recordsByIntegration) {
+        for (const [integration, record] of toGroupRows(ofGroup)) {
           if (!record.isUnreadable) yield toRecordEntry(groupId, integration, withoutPending(record), expiresAtMs);
         }
       }

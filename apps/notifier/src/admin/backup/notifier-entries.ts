@@ -4,8 +4,9 @@ import { type UsedConfig, usedConfig } from '../../config/reload/used-configs.st
 import { ACKNOWLEDGEMENTS } from '../../on-call/acknowledgements/acknowledgement';
 import { decodeAlert, encodeBody, encodeMeta, encodeSettled } from '../../storage/alerts/alert-codec';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
-import { LOST_RECORD, type NotificationRecord } from '../../storage/notifications/notification-record';
+import { LOST_RECORD } from '../../storage/notifications/notification-record';
 import { decodeRecord, encodeRecord, salvageRecord } from '../../storage/notifications/record-codec';
+import type { RecordRow } from '../../storage/notifications/record-rows';
 import type { RowKind } from '../../storage/shared-rows/row-store';
 import type { TimelineEvent } from '../../storage/timeline/timeline-event';
 import { decodeEvent } from '../../storage/timeline/timeline-store';
@@ -60,14 +61,14 @@ export function toAlertEntry(alert: StoredAlert): SnapshotEntry {
 export function toRecordEntry(
   groupId: string,
   integration: string,
-  record: NotificationRecord,
+  record: RecordRow,
   expiresAtMs: number | null,
 ): SnapshotEntry {
   return ['notification-record', groupId, integration, encodeRecord(record), String(expiresAtMs ?? '')];
 }
 
 /** An unreadable record only repeats a notification, so it must not prevent the restore of everything else. */
-function decodeRecordOrLost(stored: string): NotificationRecord {
+function decodeRecordOrLost(stored: string): RecordRow {
   try {
     return decodeRecord(stored);
   } catch {

@@ -82,7 +82,7 @@ describe('ImportAlertmanagerService', () => {
 
   async function recordsOf(route: { id: string }, labels: Record<string, string>) {
     const id = groupId(route, labels);
-    return (await records().load([id])).records.get(id) ?? new Map();
+    return (await records().load([id])).records.get(id)!.byIntegration;
   }
 
   it('imports silences and the notification log, and reports the import', async () => {
@@ -175,7 +175,7 @@ describe('ImportAlertmanagerService', () => {
     ]);
     await start();
     expect(silences.kept.get('50f32f0a-2621-43b7-9a6b-0a36ca0071be')?.comment).toBe('theirs');
-    expect((await records().load([id])).records.get(id)?.get('pager/webhook/0')?.sequence).toBe(7);
+    expect((await records().load([id])).records.get(id)?.byIntegration.get('pager/webhook/0')?.sequence).toBe(7);
     expect(events[0]?.detail).toMatchObject({ silences: 3, notifications: 2, known: 3 });
   });
 

@@ -7,17 +7,14 @@ import { readFlushId } from '../../dispatch/groups';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
 import { batchWrites, MAX_BATCH_WRITES, planWrites, createSettleWrite } from '../../storage/alerts/plan-writes';
 import { reopenAlerts } from '../../storage/alerts/reopen-alerts';
-import { listDeferredArms, type RecordChange } from '../../storage/notifications/notification-log';
-import {
-  type GroupRecords,
-  isStillDue,
-  NO_RECORD,
-  openFingerprints,
-} from '../../storage/notifications/notification-record';
+import { type GroupRecords, NO_ESCALATION, NO_GROUP_RECORDS } from '../../storage/notifications/group-records';
+import { type GroupChanges, hasChanges, listDeferredArms } from '../../storage/notifications/notification-log';
+import { isStillDue, NO_RECORD, openFingerprints } from '../../storage/notifications/notification-record';
 import { planExpiry } from '../../storage/notifications/record-expiry';
+import { toGroupRecords } from '../../storage/notifications/record-rows';
 import { RowMerge } from '../../storage/shared-rows/merge-rows.task';
 import { type LocalState, resumeTimeout } from './local-state.store';
-import { cancelIfOutdated, mergeRecords } from '../replica/merge-records';
+import { cancelIfOutdated, mergeEscalations, mergeRecords } from '../replica/merge-records';
 import { NotificationReplica } from '../replica/replicated-notification-log.store';
 import { GroupSource, SharedPorts } from '../ports/state-ports';
 
@@ -74,7 +71,7 @@ export class MergeBackService {
       // are merging right now.
       const { records: localRecords } = await local.ports.records.load(part);
       const changed = await this.changeRecords(part, (groupId, stored) =>
-        listMergeChanges(stored, localRecords.get(groupId), local.lastKnownMs.get(groupId)),
+        listMergeChanges(stored, localRecords.get(groupId) ?? NO_GROUP_RECORDS, local.lastKnownMs.get(groupId)),
       );
       for (const groupId of changed) written.add(groupId);
       await this.expireRecords(part);
@@ -88,16 +85,16 @@ export class MergeBackService {
    */
   private async changeRecords(
     groupIds: readonly string[],
-    listChanges: (groupId: string, stored: GroupRecords | undefined) => RecordChange[],
+    listChanges: (groupId: string, stored: GroupRecords) => GroupChanges,
   ): Promise<string[]> {
     const written: string[] = [];
     let left = groupIds;
     for (let attempt = 0; left.length > 0 && attempt < MAX_ATTEMPTS; attempt++) {
       const { records } = await this.shared.records.load(left);
       const writes = left
-        .map((groupId) => ({ groupId, changes: listChanges(groupId, records.get(groupId)) }))
-        .filter(({ changes }) => changes.length > 0)
-        .map(({ groupId, changes }) => ({ groupId, fence: null, changes, arms: listDeferredArms(groupId, changes) }));
+        .map((groupId) => ({ groupId, ...listChanges(groupId, records.get(groupId) ?? NO_GROUP_RECORDS) }))
+        .filter(hasChanges)
+        .map((write) => ({ ...write, fence: null, arms: listDeferredArms(write.groupId, write.changes) }));
       const results = await this.shared.records.write(writes);
       left = writes.filter((_, index) => results[index] === 'conflict').map(({ groupId }) => groupId);
       written.push(...writes.filter((_, index) => results[index] === 'written').map(({ groupId }) => groupId));
@@ -112,7 +109,7 @@ export class MergeBackService {
     const { recordsKeptMs, has } = this.groups.read();
     const nowMs = this.clock.nowMs();
     const plan = (id: string) =>
-      planExpiry(id, this.replica.groups().get(id) ?? new Map(), nowMs + recordsKeptMs, nowMs);
+      planExpiry(id, toGroupRecords(this.replica.groups().get(id) ?? new Map()), nowMs + recordsKeptMs, nowMs);
     const ended = groupIds.filter((groupId) => !has(groupId));
     await this.shared.records.expire(ended.map(plan));
   }
@@ -172,7 +169,10 @@ export class MergeBackService {
       const resolved = new Set([fingerprint]);
       return alert.settledIn
         .filter((groupId) => !known.settledIn.includes(groupId))
-        .filter((groupId) => ![...(records.get(groupId)?.values() ?? [])].some((it) => isStillDue(it, resolved)))
+        .filter(
+          (groupId) =>
+            ![...(records.get(groupId)?.byIntegration.values() ?? [])].some((it) => isStillDue(it, resolved)),
+        )
         .map((groupId) => createSettleWrite(known, groupId));
     });
     for (const batch of chunk(writes, MAX_BATCH_WRITES)) {
@@ -187,7 +187,7 @@ export class MergeBackService {
    */
   private async reopenSent({ ports }: LocalState, groupIds: ReadonlySet<string>): Promise<void> {
     const { records } = await ports.records.load([...groupIds]);
-    const all = [...records.values()].flatMap((ofGroup) => [...ofGroup.values()]);
+    const all = [...records.values()].flatMap(({ byIntegration }) => [...byIntegration.values()]);
     const open = unique(all.flatMap(({ lastNotified }) => openFingerprints(lastNotified)));
     await reopenAlerts(this.shared.alertStore, open, this.clock.nowMs());
   }
@@ -228,21 +228,24 @@ export class MergeBackService {
 
 /** Returns the changes that merge a group's local records into the stored ones. */
 function listMergeChanges(
-  stored: GroupRecords | undefined,
-  local: GroupRecords | undefined,
+  stored: GroupRecords,
+  local: GroupRecords,
   lastKnownMs: ReadonlyMap<string, number> | undefined,
-): RecordChange[] {
-  return [...(local ?? [])].flatMap(([integration, localRecord]) => {
-    const known = stored?.get(integration) ?? NO_RECORD;
+): GroupChanges {
+  const changes = [...local.byIntegration].flatMap(([integration, localRecord]) => {
+    const known = stored.byIntegration.get(integration) ?? NO_RECORD;
     const record = mergeRecords(known, localRecord, lastKnownMs?.get(integration) ?? 0);
     return record === null ? [] : [{ integration, expectedRevision: known.revision, record }];
   });
+  const changedEscalation = local.escalation && mergeEscalations(stored.escalation ?? NO_ESCALATION, local.escalation);
+  return { changes, changedEscalation };
 }
 
 /** Returns the changes that apply `cancelIfOutdated` to a group's stored records. */
-function listCancelChanges(stored: GroupRecords | undefined, outageModeSinceMs: number): RecordChange[] {
-  return [...(stored ?? [])].flatMap(([integration, known]) => {
+function listCancelChanges(stored: GroupRecords, outageModeSinceMs: number): GroupChanges {
+  const changes = [...stored.byIntegration].flatMap(([integration, known]) => {
     const record = cancelIfOutdated(known, outageModeSinceMs);
     return record === null ? [] : [{ integration, expectedRevision: known.revision, record }];
   });
+  return { changes };
 }

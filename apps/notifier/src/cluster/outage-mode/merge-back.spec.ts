@@ -56,7 +56,7 @@ async function contents(ports: StatePorts) {
     acknowledgements: [...ports.acknowledgements.values()]
       .map(({ version: _, ...each }) => each)
       .sort((a, b) => (a.groupId < b.groupId ? -1 : 1)),
-    lastNotified: ['g', 'h'].map((groupId) => records.get(groupId)?.get(INTEGRATION)?.lastNotified),
+    lastNotified: ['g', 'h'].map((groupId) => records.get(groupId)?.byIntegration.get(INTEGRATION)?.lastNotified),
     due: await ports.flushQueue.dueTimes('partition', ['g']),
   };
 }
@@ -91,7 +91,7 @@ describe('MergeBackService', () => {
       const { shared, notifier } = await open();
       const local = await notifier.openLocalState();
       const load = async ({ records }: StatePorts) =>
-        (await records.load([groupId])).records.get(groupId)!.get(INTEGRATION)!;
+        (await records.load([groupId])).records.get(groupId)!.byIntegration.get(INTEGRATION)!;
       await notify(local.ports, groupId, nowMs + 1, 'firing');
       const sent = await load(local.ports);
       const deferred = {
@@ -300,7 +300,7 @@ describe('MergeBackService', () => {
     await notifier.mergeBack(local, false);
     await ownClock.advance(40_000);
     const { records } = await shared.records.load(['g']);
-    expect(records.get('g')?.get(INTEGRATION)?.lastNotified).toMatchObject({ firing: ['firing'] });
+    expect(records.get('g')?.byIntegration.get(INTEGRATION)?.lastNotified).toMatchObject({ firing: ['firing'] });
   });
 
   it('gives local claims tokens that are invalid in the shared queues', async () => {

@@ -1,12 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import type { Escalation } from '../../storage/notifications/escalation';
+import { type EscalationRecord, NO_ESCALATION } from '../../storage/notifications/group-records';
 import {
   type DeliveredNotification,
   NO_RECORD,
   type NotificationRecord,
   type PendingNotification,
 } from '../../storage/notifications/notification-record';
-import { cancelIfOutdated, mergeRecords } from './merge-records';
+import { cancelIfOutdated, mergeEscalations, mergeRecords } from './merge-records';
 
 const notified = (atMs: number, sequence: number, ...firing: string[]): DeliveredNotification => ({
   sequence,
@@ -43,16 +44,6 @@ const escalationWith = (pagedAtMs: Record<string, number>): Escalation => {
 };
 
 describe('mergeRecords', () => {
-  it('leaves a page that failed in outage mode to the cluster, unless it had failed there too', () => {
-    const failed = { atMs: 5, outcome: { kind: 'failed', error: '403' } } as const;
-    const stored = record({ escalation: { ...escalationWith({}), pages: { alice: failed } } });
-    const local = record({ sequence: 9, escalation: { ...escalationWith({}), pages: { alice: failed, bob: failed } } });
-    expect(mergeRecords(stored, local, 0)?.escalation?.pages).toEqual({
-      alice: failed,
-      bob: { atMs: 5, outcome: null },
-    });
-  });
-
   it.each<[string, NotificationRecord, NotificationRecord, NotificationRecord | null]>([
     [
       'keeps the stored record without a local notification',
@@ -72,24 +63,6 @@ describe('mergeRecords', () => {
       record({ lastNotified: notified(11, 1) }),
       record({ lastNotified: notified(11, 1) }),
       record({ lastNotified: notified(11, 1) }),
-    ],
-    [
-      'takes the later escalation, with the last page of each person',
-      record({ sequence: 5, escalation: escalationWith({ alice: 5, bob: 4 }) }),
-      record({ sequence: 8, escalation: escalationWith({ alice: 1, carol: 8 }) }),
-      record({ sequence: 8, escalation: escalationWith({ alice: 5, bob: 4, carol: 8 }) }),
-    ],
-    [
-      'keeps the later escalation',
-      record({ sequence: 8, escalation: escalationWith({ alice: 8 }) }),
-      record({ sequence: 5, escalation: escalationWith({ alice: 5 }) }),
-      null,
-    ],
-    [
-      'ends the escalation if the later decision did',
-      record({ sequence: 5, escalation: escalationWith({ alice: 5 }) }),
-      record({ sequence: 8 }),
-      record({ sequence: 8 }),
     ],
     [
       'takes the later notification, if local, and the highest sequence',
@@ -231,4 +204,41 @@ describe('cancelIfOutdated', () => {
     ['keeps a page', { ...pending(9, 9), kind: 'page', isLoud: true, pagedAtMs: 9 }, null],
     ['keeps a record without a pending notification', null, null],
   ])('%s', (_, stored, expected) => expect(cancelIfOutdated(record({ pending: stored }), 10)).toEqual(expected));
+});
+
+describe('mergeEscalations', () => {
+  const escalated = (fields: Partial<EscalationRecord>) => ({ ...NO_ESCALATION, revision: 3, ...fields });
+
+  it('leaves a page that failed in outage mode to the cluster, unless it had failed there too', () => {
+    const failed = { atMs: 5, outcome: { kind: 'failed', error: '403' } } as const;
+    const stored = escalated({ current: { ...escalationWith({}), pages: { alice: failed } } });
+    const local = escalated({ sequence: 9, current: { ...escalationWith({}), pages: { alice: failed, bob: failed } } });
+    expect(mergeEscalations(stored, local)?.current?.pages).toEqual({
+      alice: failed,
+      bob: { atMs: 5, outcome: null },
+    });
+  });
+
+  it.each<[string, EscalationRecord, EscalationRecord, EscalationRecord | null]>([
+    [
+      'takes the later escalation, with the last page of each person',
+      escalated({ sequence: 5, current: escalationWith({ alice: 5, bob: 4 }) }),
+      escalated({ sequence: 8, current: escalationWith({ alice: 1, carol: 8 }) }),
+      escalated({ sequence: 8, current: escalationWith({ alice: 5, bob: 4, carol: 8 }) }),
+    ],
+    [
+      'keeps the later escalation',
+      escalated({ sequence: 8, current: escalationWith({ alice: 8 }) }),
+      escalated({ sequence: 5, current: escalationWith({ alice: 5 }) }),
+      null,
+    ],
+    [
+      'ends the escalation if the later decision did',
+      escalated({ sequence: 5, current: escalationWith({ alice: 5 }) }),
+      escalated({ sequence: 8 }),
+      escalated({ sequence: 8 }),
+    ],
+  ])('%s', (_, stored, local, merged) => {
+    expect(mergeEscalations(stored, local)).toEqual(merged);
+  });
 });

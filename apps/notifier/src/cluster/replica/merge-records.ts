@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { combineNotifications, isLater } from '../../storage/notifications/combine-notifications';
 import type { Escalation, Page } from '../../storage/notifications/escalation';
+import type { EscalationRecord } from '../../storage/notifications/group-records';
 import {
   type DeliveredNotification,
   NO_RECORD,
@@ -39,7 +40,7 @@ export function mergeRecords(
   lastKnownMs: number,
 ): NotificationRecord | null {
   const lastNotified = mergeNotifications(stored.lastNotified, local.lastNotified, lastKnownMs);
-  if (lastNotified === null) return mergeEscalations(stored, withoutOwnFailures(local, stored));
+  if (lastNotified === null) return null;
   // Always write a notification that this notifier sent in outage mode, even if `stored` appears to have it. If the
   // entry in Redis is corrupt, `stored` is really this notifier's in-memory copy.
   const isOwn = lastNotified.atMs === local.lastNotified?.atMs && lastNotified.atMs > lastKnownMs;
@@ -65,31 +66,30 @@ export function mergeRecords(
  * Returns the local record with the pages that failed in outage mode marked as undelivered, so that the cluster sends
  * them again. No other notifier could take over then, so the failure may have been this notifier's own (ADR 57).
  */
-function withoutOwnFailures(local: NotificationRecord, stored: NotificationRecord): NotificationRecord {
-  if (local.escalation === undefined) return local;
-  const pages = { ...local.escalation.pages };
+function withoutOwnFailures(local: EscalationRecord, stored: EscalationRecord): EscalationRecord {
+  if (local.current === null) return local;
+  const pages = { ...local.current.pages };
   for (const [name, page] of Object.entries(pages)) {
     if (page.outcome?.kind !== 'failed') continue;
-    const known = stored.escalation?.pages[name];
+    const known = stored.current?.pages[name];
     pages[name] = { ...page, outcome: known?.atMs === page.atMs ? known.outcome : null };
   }
-  return { ...local, escalation: { ...local.escalation, pages } };
+  return { ...local, current: { ...local.current, pages } };
 }
 
 /**
  * Merges two escalation records: takes the newer escalation, with each person's most recent page from either record.
  * Returns null if the stored record needs no change.
  */
-function mergeEscalations(stored: NotificationRecord, local: NotificationRecord): NotificationRecord | null {
-  const [earlier, later] = local.sequence > stored.sequence ? [stored, local] : [local, stored];
-  const { escalation: _, ...others } = later;
-  const escalation = later.escalation && mergePages(earlier.escalation, later.escalation);
-  if (isDeepStrictEqual(escalation, stored.escalation)) return null;
-  return { ...others, revision: stored.revision, ...(escalation && { escalation }) };
+export function mergeEscalations(stored: EscalationRecord, local: EscalationRecord): EscalationRecord | null {
+  const own = withoutOwnFailures(local, stored);
+  const [earlier, later] = own.sequence > stored.sequence ? [stored, own] : [own, stored];
+  const current = later.current && mergePages(earlier.current, later.current);
+  return isDeepStrictEqual(current, stored.current) ? null : { ...later, revision: stored.revision, current };
 }
 
-function mergePages(earlier: Escalation | undefined, later: Escalation): Escalation {
-  if (earlier === undefined) return later;
+function mergePages(earlier: Escalation | null, later: Escalation): Escalation {
+  if (earlier === null) return later;
   const pages: Record<string, Page> = { ...earlier.pages };
   for (const [name, page] of Object.entries(later.pages)) {
     if (page.atMs >= (pages[name]?.atMs ?? 0)) pages[name] = page;

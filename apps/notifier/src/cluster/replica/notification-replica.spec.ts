@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { ESCALATION, NO_RECORD, type NotificationRecord } from '../../storage/notifications/notification-record';
+import { NO_RECORD } from '../../storage/notifications/notification-record';
+import { ESCALATION_ROW, type RecordRow } from '../../storage/notifications/record-rows';
 import { NotificationReplica } from './replicated-notification-log.store';
 
 const notified = (groupId: string, atMs: number, integration = 'i') => ({
@@ -29,7 +30,7 @@ describe('NotificationReplica', () => {
     const replica = new NotificationReplica();
     const escalation = { startMs: 1, step: null, pages: {}, pausedSinceMs: 1 };
     const resolved = { ...NO_RECORD, lastNotified: { sequence: 1, atMs: 1, firing: [], resolved: ['a'] } };
-    replica.put({ groupId: 'paused', integration: ESCALATION, record: { ...NO_RECORD, sequence: 1, escalation } });
+    replica.put({ groupId: 'paused', integration: ESCALATION_ROW, record: { ...NO_RECORD, sequence: 1, escalation } });
     for (const groupId of 'abcdefghi') {
       replica.put({ groupId, integration: 'i', record: resolved });
       replica.limitEmptyGroups(() => new Set(), 4);
@@ -61,9 +62,9 @@ describe('NotificationReplica', () => {
 
   it('keeps the latest escalation of a group, even if no one was notified yet', () => {
     const replica = new NotificationReplica();
-    const put = (sequence: number, escalation?: NotificationRecord['escalation']): boolean => {
+    const put = (sequence: number, escalation?: RecordRow['escalation']): boolean => {
       const record = { ...NO_RECORD, sequence, ...(escalation && { escalation }) };
-      const read = { groupId: 'g', integration: ESCALATION, record };
+      const read = { groupId: 'g', integration: ESCALATION_ROW, record };
       const isNew = replica.isNew(read);
       replica.put(read);
       return isNew;

@@ -5,6 +5,7 @@ import {
   type NotificationRecord,
   createUnreadableRecord,
 } from '../../storage/notifications/notification-record';
+import { toGroupRecords } from '../../storage/notifications/record-rows';
 import { NotificationReplica, ReplicatedNotificationLog } from './replicated-notification-log.store';
 
 const notified: NotificationRecord = {
@@ -18,10 +19,13 @@ describe('ReplicatedNotificationLog', () => {
   it('replaces unreadable records by the last notifications it knows, and expects an attempt under way', async () => {
     let stored = notified;
     const inner = {
-      load: async () => ({ position: 1, records: new Map([['g', new Map([['team/webhook/0', stored]])]]) }),
+      load: async () => ({
+        position: 1,
+        records: new Map([['g', toGroupRecords(new Map([['team/webhook/0', stored]]))]]),
+      }),
     };
     const log = new ReplicatedNotificationLog(inner as never, new NotificationReplica(), () => {});
-    const load = async () => (await log.load(['g'])).records.get('g')?.get('team/webhook/0');
+    const load = async () => (await log.load(['g'])).records.get('g')?.byIntegration.get('team/webhook/0');
     stored = createUnreadableRecord(4);
     expect(await load()).toEqual({ ...LOST_RECORD, revision: 4, isCancelled: true });
     const salvaged = { salvagedWithoutData: { b: 'B' } };
@@ -37,7 +41,7 @@ describe('ReplicatedNotificationLog', () => {
     const inner = {
       load: async () => ({
         position: 1,
-        records: new Map([['g', new Map([['team/webhook/0', createUnreadableRecord(4)]])]]),
+        records: new Map([['g', toGroupRecords(new Map([['team/webhook/0', createUnreadableRecord(4)]]))]]),
       }),
       write: () => new Promise(() => {}),
     };
@@ -47,13 +51,16 @@ describe('ReplicatedNotificationLog', () => {
       { groupId: 'g', fence: { queue: 'deliveries', claim: {} as never, next: null }, changes, arms: [] },
     ]);
     const { records } = await log.load(['g']);
-    expect(records.get('g')?.get('team/webhook/0')?.lastNotified).toEqual(notified.lastNotified);
+    expect(records.get('g')?.byIntegration.get('team/webhook/0')?.lastNotified).toEqual(notified.lastNotified);
   });
 
   it('publishes a notification that it has read before its write returned', async () => {
     const written: string[] = [];
     const inner = {
-      load: async () => ({ position: 1, records: new Map([['g', new Map([['team/webhook/0', notified]])]]) }),
+      load: async () => ({
+        position: 1,
+        records: new Map([['g', toGroupRecords(new Map([['team/webhook/0', notified]]))]]),
+      }),
       write: async () => {
         await log.load(['g']);
         return ['written'];
@@ -73,7 +80,10 @@ describe('ReplicatedNotificationLog', () => {
     const published: string[] = [];
     let isStored = false;
     const inner = {
-      load: async () => ({ position: 1, records: new Map([['g', new Map([['team/webhook/0', notified]])]]) }),
+      load: async () => ({
+        position: 1,
+        records: new Map([['g', toGroupRecords(new Map([['team/webhook/0', notified]]))]]),
+      }),
       write: async () => {
         if (isStored) return ['written'];
         isStored = true;

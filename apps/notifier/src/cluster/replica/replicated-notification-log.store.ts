@@ -2,6 +2,7 @@ import { Injectable } from '@nestjs/common';
 import { getOrAdd } from '@tocsin/common/collections';
 import { ascending } from '@tocsin/common/order';
 import { isLater } from '../../storage/notifications/combine-notifications';
+import type { GroupRecords } from '../../storage/notifications/group-records';
 import type {
   FailedNotificationIndex,
   FailedNotificationPage,
@@ -10,21 +11,23 @@ import type {
   RecordWrite,
   RecordWriteResult,
 } from '../../storage/notifications/notification-log';
-import {
-  ESCALATION,
-  type GroupRecords,
-  LOST_RECORD,
-  NO_RECORD,
-  type NotificationRecord,
-} from '../../storage/notifications/notification-record';
+import { LOST_RECORD, NO_RECORD } from '../../storage/notifications/notification-record';
 import { canDropEarly, getEarliestExpiryMs } from '../../storage/notifications/record-expiry';
+import {
+  ESCALATION_ROW,
+  type GroupRows,
+  listRowChanges,
+  type RecordRow,
+  toGroupRecords,
+  toGroupRows,
+} from '../../storage/notifications/record-rows';
 import { withoutPending } from './merge-records';
 
-/** The notification log entry for one alert group and one integration. */
+/** One row of the notification log, with its group and key. */
 export interface ReplicatedRecord {
   readonly groupId: string;
   readonly integration: string;
-  readonly record: NotificationRecord;
+  readonly record: RecordRow;
 }
 
 /**
@@ -35,7 +38,7 @@ export interface ReplicatedRecord {
  */
 @Injectable()
 export class NotificationReplica {
-  private readonly byGroup = new Map<string, Map<string, NotificationRecord>>();
+  private readonly byGroup = new Map<string, Map<string, RecordRow>>();
   /** Integrations with a pending notification, by group. */
   private readonly pending = new Map<string, Set<string>>();
   /** The number of groups that the last `limitEmptyGroups` left. */
@@ -51,13 +54,13 @@ export class NotificationReplica {
 
   /** Returns whether a log entry has a newer notification, or a newer escalation, than this in-memory copy. */
   isNew({ groupId, integration, record }: ReplicatedRecord): boolean {
-    const { lastNotified, escalation, sequence } = this.byGroup.get(groupId)?.get(integration) ?? NO_RECORD;
+    const { lastNotified, escalation, sequence }: RecordRow = this.byGroup.get(groupId)?.get(integration) ?? NO_RECORD;
     if (record.lastNotified !== null) return isLater(record.lastNotified, lastNotified);
     return (record.escalation ?? escalation) !== undefined && record.sequence > sequence;
   }
 
-  /** Records by group and integration. */
-  groups(): ReadonlyMap<string, GroupRecords> {
+  /** Returns the copied rows by group ID. */
+  groups(): ReadonlyMap<string, GroupRows> {
     return this.byGroup;
   }
 
@@ -72,7 +75,7 @@ export class NotificationReplica {
     for (const [groupId, records] of this.byGroup) {
       if (isGroup(groupId)) continue;
       const lastMs = Math.max(...[...records.values()].map(({ lastNotified }) => lastNotified?.atMs ?? 0));
-      if (getEarliestExpiryMs(lastMs, records) < beforeMs) this.byGroup.delete(groupId);
+      if (getEarliestExpiryMs(lastMs, toGroupRecords(records)) < beforeMs) this.byGroup.delete(groupId);
     }
   }
 
@@ -84,9 +87,11 @@ export class NotificationReplica {
     this.limitedSize = Math.min(this.limitedSize, this.byGroup.size);
     if (this.byGroup.size - this.limitedSize < max / 2) return;
     const groups = getGroups();
-    const empty = [...this.byGroup].filter(([groupId, records]) => !groups.has(groupId) && canDropEarly(records));
+    const empty = [...this.byGroup].filter(
+      ([groupId, records]) => !groups.has(groupId) && canDropEarly(toGroupRecords(records)),
+    );
     // The oldest groups are removed first, and those with an escalation last.
-    empty.sort(ascending(([, records]) => records.has(ESCALATION)));
+    empty.sort(ascending(([, records]) => records.has(ESCALATION_ROW)));
     for (const [groupId] of empty.slice(0, -Math.ceil(max / 2))) this.byGroup.delete(groupId);
     this.limitedSize = this.byGroup.size;
   }
@@ -116,8 +121,9 @@ export class ReplicatedNotificationLog implements NotificationLog, FailedNotific
     const { position, records: loaded } = await this.inner.load(groupIds);
     const records = new Map<string, GroupRecords>();
     for (const [groupId, ofGroup] of loaded) {
-      records.set(groupId, this.repaired(groupId, ofGroup));
-      for (const [integration, record] of ofGroup) this.replica.put({ groupId, integration, record });
+      const rows = toGroupRows(ofGroup);
+      records.set(groupId, this.repair(groupId, rows) ?? ofGroup);
+      for (const [integration, record] of rows) this.replica.put({ groupId, integration, record });
     }
     return { position, records };
   }
@@ -125,23 +131,23 @@ export class ReplicatedNotificationLog implements NotificationLog, FailedNotific
   /**
    * Replaces corrupt notification log entries with their in-memory copies. Otherwise, the receiver would get a
    * duplicate or miss a resolved notification. The copies don't include undelivered notifications, so each replaced
-   * entry is marked as canceled in case a delivery is still in progress.
+   * entry is marked as canceled in case a delivery is still in progress. Returns null if no entry is corrupt.
    */
-  private repaired(groupId: string, records: GroupRecords) {
-    const unreadable = [...records].filter(([, record]) => record.isUnreadable);
-    if (unreadable.length === 0) return records;
-    const repaired = new Map(records);
+  private repair(groupId: string, rows: GroupRows): GroupRecords | null {
+    const unreadable = [...rows].filter(([, record]) => record.isUnreadable);
+    if (unreadable.length === 0) return null;
+    const repaired = new Map(rows);
     for (const [integration, { revision, salvagedWithoutData }] of unreadable) {
       const known = this.replica.groups().get(groupId)?.get(integration);
       const lost = { ...LOST_RECORD, ...(salvagedWithoutData && { salvagedWithoutData }) };
       repaired.set(integration, { ...(known ?? lost), revision, isCancelled: true });
     }
-    return repaired;
+    return toGroupRecords(repaired);
   }
 
   async write(writes: readonly RecordWrite[]): Promise<readonly RecordWriteResult[]> {
-    const changed = writes.map(({ groupId, changes }) =>
-      changes.map(({ integration, record }) => ({ groupId, integration, record })),
+    const changed = writes.map((write) =>
+      listRowChanges(write).map(({ integration, record }) => ({ groupId: write.groupId, integration, record })),
     );
     // Determine this before the write, because a concurrent load may see the new records before the write returns.
     const unknown = new Set(

@@ -65,7 +65,7 @@ export async function post(ports: StatePorts, alert: Alert, nowMs: number): Prom
 /** Records a notification as delivered. */
 export async function notify(ports: StatePorts, groupId: string, atMs: number, ...firing: string[]): Promise<void> {
   const { records } = await ports.records.load([groupId]);
-  const known = records.get(groupId)?.get(INTEGRATION) ?? NO_RECORD;
+  const known = records.get(groupId)?.byIntegration.get(INTEGRATION) ?? NO_RECORD;
   const sequence = Math.max(known.sequence + 1, atMs);
   const record = { ...known, sequence, lastNotified: { sequence, atMs, firing, resolved: [] } };
   const changes = [{ integration: INTEGRATION, expectedRevision: known.revision, record }];

@@ -80,7 +80,7 @@ describe('RemovedGroupsService', () => {
     const notificationLog = {
       load: async (ids: readonly string[]) => ({
         position: 0,
-        records: new Map(ids.map((id) => [id, records])),
+        records: new Map(ids.map((id) => [id, { byIntegration: records, escalation: null }])),
       }),
       write: async (written: readonly RecordWrite[]) => {
         writes.push(...written);

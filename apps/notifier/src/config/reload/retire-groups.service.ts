@@ -6,13 +6,14 @@ import { expireDeferred } from '../../dispatch/delivery/retries/deferred-email';
 import { toLinePartition } from '../../dispatch/delivery/calls/phone-line.task';
 import type { GroupRef } from '../../dispatch/groups';
 import { DeliveryQueue, FlushQueue } from '../../storage/notifications/due-queues';
-import { listDeferredArms, NotificationLog, type RecordChange } from '../../storage/notifications/notification-log';
+import { type GroupRecords, NO_GROUP_RECORDS } from '../../storage/notifications/group-records';
 import {
-  type GroupRecords,
-  nextSequence,
-  type NotificationRecord,
-  openFingerprints,
-} from '../../storage/notifications/notification-record';
+  type GroupChanges,
+  hasChanges,
+  listDeferredArms,
+  NotificationLog,
+} from '../../storage/notifications/notification-log';
+import { nextSequence, openFingerprints } from '../../storage/notifications/notification-record';
 import { getRecordExpiryMs } from '../../storage/notifications/record-expiry';
 import { Timeline } from '../../storage/timeline/timeline-event';
 import { ActiveConfig } from '../active-config';
@@ -51,9 +52,9 @@ export class RetireGroupsService {
       const loaded = (await records.load(batch.map(({ id }) => id))).records;
       const nowMs = clock.nowMs();
       const writes = batch
-        .map(({ id }) => ({ groupId: id, changes: retireRecords(loaded.get(id), nowMs) }))
-        .filter(({ changes }) => changes.length > 0)
-        .map(({ groupId, changes }) => ({ groupId, fence: null, changes, arms: listDeferredArms(groupId, changes) }));
+        .map(({ id }) => ({ groupId: id, ...retireRecords(loaded.get(id) ?? NO_GROUP_RECORDS, nowMs) }))
+        .filter(hasChanges)
+        .map((write) => ({ ...write, fence: null, arms: listDeferredArms(write.groupId, write.changes) }));
       const results = await records.write(writes);
       const rejected = new Set(writes.filter((_, at) => results[at] !== 'written').map(({ groupId }) => groupId));
       await records.expire(
@@ -105,17 +106,19 @@ export class RetireGroupsService {
  * If kept, a pending notification could arrive after a newer notification from the alerts' new group, and contradict
  * it. And if the route were restored later, the leftover escalation would resume and skip its first steps.
  */
-function retireRecords(records: GroupRecords | undefined, nowMs: number): RecordChange[] {
-  return [...(records ?? [])].flatMap(([integration, { escalation, deferred, ...record }]) => {
-    if (record.pending === null && deferred === undefined && escalation === undefined) return [];
-    const retired: NotificationRecord =
-      escalation === undefined
-        ? { ...record, pending: null, ...(deferred && { deferred: expireDeferred(deferred, nowMs) }) }
-        : { ...record, sequence: nextSequence(record, nowMs), lastFailed: null };
+function retireRecords({ byIntegration, escalation }: GroupRecords, nowMs: number): GroupChanges {
+  const changes = [...byIntegration].flatMap(([integration, { deferred, ...record }]) => {
+    if (record.pending === null && deferred === undefined) return [];
+    const retired = { ...record, pending: null, ...(deferred && { deferred: expireDeferred(deferred, nowMs) }) };
     return [{ integration, expectedRevision: record.revision, record: retired }];
   });
+  if (!escalation?.current) return { changes };
+  const sequence = nextSequence(escalation, nowMs);
+  return { changes, changedEscalation: { ...escalation, sequence, current: null, lastFailed: null } };
 }
 
 function hasOpenAlerts(records: GroupRecords | undefined): boolean {
-  return [...(records?.values() ?? [])].some(({ lastNotified }) => openFingerprints(lastNotified).length > 0);
+  return [...(records?.byIntegration.values() ?? [])].some(
+    ({ lastNotified }) => openFingerprints(lastNotified).length > 0,
+  );
 }

@@ -337,9 +337,11 @@ describe('DeliverDueService', () => {
     };
     await fixture.fire('a');
     await fixture.clock.advance(30_000);
-    expect((await fixture.records.load([groupId()])).records.get(groupId())?.get(KEY)?.lastNotified).not.toBeNull();
+    expect(
+      (await fixture.records.load([groupId()])).records.get(groupId())?.byIntegration.get(KEY)?.lastNotified,
+    ).not.toBeNull();
     await fixture.clock.advance(40_000);
-    expect((await fixture.records.load([groupId()])).records.get(groupId())?.size).toBe(0);
+    expect((await fixture.records.load([groupId()])).records.get(groupId())?.byIntegration.size).toBe(0);
   });
 
   it('keeps the records of an empty group for longer than group_interval, in case it gets new alerts', async () => {
@@ -479,7 +481,7 @@ describe('a page whose deadline passed before the notifier started', () => {
     await clock.advance(1_000);
     const first = await claimFlush();
     await fixture.flush(first);
-    const stored = (await records.load([first.id])).records.get(first.id)!.get(KEY)!;
+    const stored = (await records.load([first.id])).records.get(first.id)!.byIntegration.get(KEY)!;
     const record = {
       ...stored,
       pending: {

@@ -113,7 +113,7 @@ describe('FailedNotificationsService', () => {
     await fixture.failedNotifications.dismiss(id);
     await fixture.clock.advance(9 * 60 * MINUTE_MS);
     const groupId = id.slice(0, id.lastIndexOf('-'));
-    expect((await fixture.records.load([groupId])).records.get(groupId)?.size).toBe(0);
+    expect((await fixture.records.load([groupId])).records.get(groupId)?.byIntegration.size).toBe(0);
   });
 
   it('retries all failed notifications of a receiver', async () => {

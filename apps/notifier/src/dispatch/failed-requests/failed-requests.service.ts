@@ -119,7 +119,7 @@ export class FailedRequestsService {
   /** Returns the rows whose notifications are still pending, and those whose notifications are listed as failed. */
   private async findCurrent(rows: readonly FailedRequest[]): Promise<Record<'pending' | 'listed', Set<FailedRequest>>> {
     const { records } = await this.records.load(unique(rows.map(({ groupId }) => groupId)));
-    const getRecord = ({ groupId, integration }: FailedRequest) => records.get(groupId)?.get(integration);
+    const getRecord = ({ groupId, integration }: FailedRequest) => records.get(groupId)?.byIntegration.get(integration);
     return {
       pending: new Set(rows.filter((row) => getRecord(row)?.pending?.sequence === row.sequence)),
       listed: new Set(rows.filter((row) => getRecord(row)?.lastFailed?.sequence === row.sequence)),

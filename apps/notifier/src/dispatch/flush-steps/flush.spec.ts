@@ -10,6 +10,6 @@ describe('getFlushTimeMs', () => {
     ['now after a decision made before the clock was set back', [160_000], 100_000],
   ])('is %s', (_, decidedMs, expected) => {
     const records = new Map(decidedMs.map((sequence, index) => [`team/webhook/${index}`, { ...NO_RECORD, sequence }]));
-    expect(getFlushTimeMs(records, 100_000)).toBe(expected);
+    expect(getFlushTimeMs({ byIntegration: records, escalation: null }, 100_000)).toBe(expected);
   });
 });

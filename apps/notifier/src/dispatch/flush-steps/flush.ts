@@ -10,20 +10,21 @@ import { SENDER_STOPPED } from '../../storage/notifications/alert-references';
 import type { Escalation } from '../../storage/notifications/escalation';
 import type { Integration } from '../../receivers/integration';
 import { amendNotification } from '../../storage/notifications/amend-notification';
+import { type EscalationRecord, type GroupRecords, NO_ESCALATION } from '../../storage/notifications/group-records';
 import type { RecordChange } from '../../storage/notifications/notification-log';
-import {
-  type AcknowledgementSummary,
-  type DeliveredNotification,
-  ESCALATION,
-  type NotificationRecord,
-  type NotifiedAcknowledgement,
-  type NotifiedAlert,
-  type NotifiedGroup,
-  type NotifiedResolution,
-  type NotifyVerdict,
-  type PageDetails,
-  type PendingContent,
-  type SuppressionNote,
+import type {
+  AcknowledgementSummary,
+  DeliveredNotification,
+  NotificationRecord,
+  NotifiedAcknowledgement,
+  NotifiedAlert,
+  NotifiedGroup,
+  NotifiedResolution,
+  NotifyVerdict,
+  PageDetails,
+  PendingContent,
+  RecordsByIntegration,
+  SuppressionNote,
 } from '../../storage/notifications/notification-record';
 import { findSuppressed, type SuppressedBy, type Suppression } from '../../suppression/suppression';
 import type { GroupRef } from '../groups';
@@ -38,8 +39,8 @@ export interface FlushState {
   readonly drafts: readonly NotificationDraft[];
   /** Null if the group has no escalation. */
   readonly escalation: Escalation | null;
-  /** The write that stores the escalation, if it has changed. */
-  readonly escalationChanges: readonly RecordChange[];
+  /** The record that stores the escalation, or null if it is unchanged. */
+  readonly changedEscalation: EscalationRecord | null;
   /** When the escalation or an acknowledgement next needs a flush, epoch ms, or Infinity if neither does. */
   readonly nextOnCallMs: number;
 }
@@ -115,7 +116,7 @@ export interface FlushContext {
   /** The integrations of the group's receiver and of its escalation policy. */
   readonly integrations: readonly FlushedIntegration[];
   /** The group's notification log records, by integration key. */
-  readonly records: ReadonlyMap<string, NotificationRecord>;
+  readonly records: RecordsByIntegration;
   readonly group: NotifiedGroup;
   readonly groupIntervalMs: number;
   /**
@@ -132,6 +133,8 @@ export interface FlushContext {
   readonly isEarly: boolean;
   /** The escalation as of the last flush, or null if there is none. */
   readonly escalation: Escalation | null;
+  /** The record that `escalation` was loaded from. Null if the group has never had an escalation. */
+  readonly escalationRecord: EscalationRecord | null;
   /** The `awaited` label hashes of each integration, by its key. Only `applyImportHold` sets it. */
   readonly awaitedByIntegration?: ReadonlyMap<string, readonly string[]>;
 }
@@ -175,11 +178,9 @@ export function isDelayed({ afterMs, isOwn }: FlushedIntegration): boolean {
   return afterMs !== undefined && !isOwn;
 }
 
-interface FlushInput extends Pick<
-  FlushContext,
-  'nowMs' | 'members' | 'records' | 'onCall' | 'isPausedByReceiver' | 'getFullAtMs'
-> {
+interface FlushInput extends Pick<FlushContext, 'nowMs' | 'members' | 'onCall' | 'isPausedByReceiver' | 'getFullAtMs'> {
   readonly group: GroupRef;
+  readonly records: GroupRecords;
   /** See `listGroupIntegrations`. */
   readonly integrations: readonly Integration[];
   readonly suppression: Suppression;
@@ -250,14 +251,15 @@ export function createFlushContext({
         afterMs,
       }),
     ),
-    records: assumeOpenIfHistoryLost(dropAlertsRefiredSinceBackup(records, members), members, nowMs),
+    records: assumeOpenIfHistoryLost(dropAlertsRefiredSinceBackup(records.byIntegration, members), members, nowMs),
     groupIntervalMs: route.groupIntervalMs,
     heldBackUntilMs,
     isPausedByReceiver,
     getFullAtMs,
     getReportedEndMs,
     isEarly,
-    escalation: records.get(ESCALATION)?.escalation ?? null,
+    escalation: records.escalation?.current ?? null,
+    escalationRecord: records.escalation,
     group: {
       receiver: route.receiver,
       groupKey: group.key,
@@ -275,10 +277,10 @@ export function createFlushContext({
  * flush may have run on a notifier whose clock is slightly ahead, and an alert that was resolved then must not appear
  * to fire again.
  */
-export function getFlushTimeMs(records: FlushContext['records'], nowMs: number): number {
+export function getFlushTimeMs({ byIntegration, escalation }: GroupRecords, nowMs: number): number {
   let flushMs = nowMs;
   // A record's sequence number doubles as the time of the flush that set it, in epoch ms.
-  for (const { sequence } of records.values())
+  for (const { sequence } of [...byIntegration.values(), escalation ?? NO_ESCALATION])
     if (!isImplausiblyInFuture(sequence, nowMs)) flushMs = Math.max(flushMs, sequence);
   return flushMs;
 }

@@ -16,7 +16,7 @@ afterEach(() => fixture.stop());
 const corrupt = (stored: string): string => stored.replaceAll('lastNotified', 'told');
 
 async function loadRecord(groupId: string, log = fixture.records): Promise<NotificationRecord> {
-  return (await log.load([groupId])).records.get(groupId)!.get(KEY)!;
+  return (await log.load([groupId])).records.get(groupId)!.byIntegration.get(KEY)!;
 }
 
 function loadAfterRestart(groupId: string): Promise<NotificationRecord> {

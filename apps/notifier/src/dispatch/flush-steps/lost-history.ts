@@ -2,10 +2,9 @@ import { isResolved } from '@tocsin/labels/alert';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
 import { assumeLostNotification } from '../../storage/notifications/amend-notification';
 import {
-  ESCALATION,
-  type GroupRecords,
   isHistoryLost,
   type NotificationRecord,
+  type RecordsByIntegration,
 } from '../../storage/notifications/notification-record';
 
 /**
@@ -14,13 +13,13 @@ import {
  * new. The receiver is also assumed to know of the alerts that timed out with no data, if their list could be saved.
  */
 export function assumeOpenIfHistoryLost(
-  records: GroupRecords,
+  records: RecordsByIntegration,
   members: readonly StoredAlert[],
   nowMs: number,
-): GroupRecords {
+): RecordsByIntegration {
   let changed: Map<string, NotificationRecord> | null = null;
   for (const [integration, record] of records) {
-    if (!isHistoryLost(record) || integration === ESCALATION) continue;
+    if (!isHistoryLost(record)) continue;
     const open = members.filter((alert) => isResolved(alert, nowMs)).map(({ fingerprint }) => fingerprint);
     const { salvagedWithoutData: withoutData, ...others } = record;
     if (open.length === 0 && withoutData === undefined) continue;

@@ -71,6 +71,7 @@ function decide(members: StoredAlert[], record: NotificationRecord | null, more:
     heldBackUntilMs: () => -Infinity,
     isEarly: false,
     escalation: null,
+    escalationRecord: null,
     ...more,
   });
 }

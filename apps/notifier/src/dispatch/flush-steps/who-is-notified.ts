@@ -4,10 +4,9 @@ import type { StoredAlert } from '../../storage/alerts/alert-store';
 import { mapAlertLists, toAlertReference } from '../../storage/notifications/alert-references';
 import { getDeliveryDeadlineMs, isPageQueued } from '../../receivers/delivery';
 import type { Escalation } from '../../storage/notifications/escalation';
-import type { RecordChange } from '../../storage/notifications/notification-log';
+import type { GroupChanges, RecordChange } from '../../storage/notifications/notification-log';
 import {
   type AlertReference,
-  ESCALATION,
   failPending,
   isInterrupted,
   isOverdue,
@@ -53,7 +52,7 @@ const STEPS: readonly { readonly step: FlushStep; readonly isNeeded?: (context: 
   {
     step: (flush) => flush.context.onCall.escalate(flush),
     // If a reload has removed the policy, the step deletes the stored escalation.
-    isNeeded: ({ onCall, records }) => onCall.hasPolicy || records.has(ESCALATION),
+    isNeeded: ({ onCall, escalationRecord }) => onCall.hasPolicy || escalationRecord !== null,
   },
   { step: repeatNotification },
   { step: dropUpdates, isNeeded: ({ integrations }) => integrations.some(({ takesOnlyPages }) => takesOnlyPages) },
@@ -74,10 +73,9 @@ function decideDrafts(flush: FlushState): FlushState {
 }
 
 /** The outcome of a flush: the records to write, the deliveries to schedule, and the alerts to remove. */
-export interface FlushDecision {
+export interface FlushDecision extends Required<GroupChanges> {
   /** Why each integration is notified or not, in the order of the integrations. */
   readonly verdicts: readonly NotifyVerdict[];
-  readonly changes: readonly RecordChange[];
   /** Keys of the integrations whose delivery becomes due. */
   readonly deliveries: readonly string[];
   /** The alerts that each new pending notification in `changes` refers to, by integration key. */
@@ -99,8 +97,8 @@ export function decideFlush(context: FlushContext): FlushDecision {
   const acknowledgement =
     members.acknowledged.size === 0 ? null : summarizeAcknowledgements(members.acknowledged.values());
   const nextOnCallMs = acknowledgement?.untilMs ?? Infinity;
-  const decided = decideDrafts({ context, members, drafts, escalation: null, escalationChanges: [], nextOnCallMs });
-  const changes = [...decided.escalationChanges];
+  const decided = decideDrafts({ context, members, drafts, escalation: null, changedEscalation: null, nextOnCallMs });
+  const changes: RecordChange[] = [];
   const unchanged: RecordChange[] = [];
   const deliveries: string[] = [];
   const alertsByIntegration = new Map<string, readonly NotifiedAlert[]>();
@@ -135,6 +133,7 @@ export function decideFlush(context: FlushContext): FlushDecision {
   return {
     verdicts: decided.drafts.map(({ verdict }) => verdict),
     changes,
+    changedEscalation: decided.changedEscalation,
     deliveries,
     alertsByIntegration,
     settled,

@@ -3,12 +3,8 @@ import { anIntegration } from '../../app/testing/a-config';
 import type { GroupRef } from '../../dispatch/groups';
 import { IntegrationRegistry } from '../../receivers/configured.integration';
 import type { Page } from '../../storage/notifications/escalation';
-import {
-  ESCALATION,
-  type GroupRecords,
-  NO_RECORD,
-  type NotificationRecord,
-} from '../../storage/notifications/notification-record';
+import { type GroupRecords, NO_ESCALATION } from '../../storage/notifications/group-records';
+import { NO_RECORD } from '../../storage/notifications/notification-record';
 import { carryOverRecords } from './carry-over';
 
 const alice = anIntegration({ receiver: 'alice' });
@@ -18,10 +14,11 @@ const registry = new IntegrationRegistry([alice]);
 function pagedGroup(firing: readonly string[], page: Page): GroupRecords {
   const { atMs } = page;
   const escalation = { startMs: atMs, step: { afterMs: 0, atMs }, pages: { alice: page } };
-  return new Map<string, NotificationRecord>([
-    [ESCALATION, { ...NO_RECORD, escalation }],
-    [alice.key, { ...NO_RECORD, lastNotified: { sequence: atMs, atMs, pagedAtMs: atMs, firing, resolved: [] } }],
-  ]);
+  const lastNotified = { sequence: atMs, atMs, pagedAtMs: atMs, firing, resolved: [] };
+  return {
+    byIntegration: new Map([[alice.key, { ...NO_RECORD, lastNotified }]]),
+    escalation: { ...NO_ESCALATION, current: escalation },
+  };
 }
 
 /** Moves these alerts of each source into one new group, and returns its records. */
@@ -29,8 +26,16 @@ function move(...sources: [GroupRecords, string[]][]): GroupRecords {
   const target = { id: 'new', route: { receiver: 'db' } } as GroupRef;
   const alertsBySource = new Map(sources.map(([, alerts], index) => [`old${index}`, new Set(alerts)]));
   const recordsByGroup = new Map(sources.map(([records], index) => [`old${index}`, records]));
-  const changes = carryOverRecords({ target, isNewGroup: true, alertsBySource }, recordsByGroup, registry, 9_000);
-  return new Map(changes.map(({ integration, record }) => [integration, record]));
+  const { changes, changedEscalation = null } = carryOverRecords(
+    { target, isNewGroup: true, alertsBySource },
+    recordsByGroup,
+    registry,
+    9_000,
+  );
+  return {
+    byIntegration: new Map(changes.map(({ integration, record }) => [integration, record])),
+    escalation: changedEscalation,
+  };
 }
 
 describe('carryOverRecords', () => {
@@ -38,7 +43,7 @@ describe('carryOverRecords', () => {
     const updated = pagedGroup(['a', 'b'], { atMs: 1_000, outcome: { kind: 'accepted' }, unpaged: ['b'] });
     const justPaged = pagedGroup(['c'], { atMs: 2_000, outcome: null });
     const moved = move([updated, ['a', 'b']], [justPaged, ['c']]);
-    expect(moved.get(ESCALATION)?.escalation?.pages['alice']?.unpaged).toEqual(['b']);
+    expect(moved.escalation?.current?.pages['alice']?.unpaged).toEqual(['b']);
   });
 
   it.each<[string, object, string[]]>([
@@ -47,9 +52,10 @@ describe('carryOverRecords', () => {
     ['a firing notification is pending', { pending: { sequence: 2_000, alerts: [{ endsAtMs: 0 }] } }, ['a']],
     ['a resolved notification is pending', { pending: { sequence: 2_000, alerts: [{ endsAtMs: 1_500 }] } }, []],
   ])('lists as firing only what a person certainly knows if %s', (_, changes, firing) => {
-    const records = new Map(pagedGroup(['a'], { atMs: 1_000, outcome: { kind: 'accepted' } }));
-    records.set(alice.key, { ...records.get(alice.key)!, ...changes });
-    expect(move([records, ['a']]).get(alice.key)?.lastNotified).toMatchObject({ firing, open: ['a'] });
+    const group = pagedGroup(['a'], { atMs: 1_000, outcome: { kind: 'accepted' } });
+    const byIntegration = new Map([[alice.key, { ...group.byIntegration.get(alice.key)!, ...changes }]]);
+    const moved = move([{ ...group, byIntegration }, ['a']]);
+    expect(moved.byIntegration.get(alice.key)?.lastNotified).toMatchObject({ firing, open: ['a'] });
   });
 
   it("reads a group's alerts only once when it is split into many groups", () => {

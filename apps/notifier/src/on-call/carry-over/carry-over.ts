@@ -5,13 +5,17 @@ import { mapValues } from '@tocsin/common/records';
 import type { GroupIndex, GroupRef } from '../../dispatch/groups';
 import type { IntegrationRegistry } from '../../receivers/configured.integration';
 import type { AlertView } from '../../storage/alerts/alert-store';
-import { getAmendedTimeMs } from '../../storage/notifications/amend-notification';
+import { getAmendedTimeMs, NEVER_PAGED_MS } from '../../storage/notifications/amend-notification';
 import type { Escalation } from '../../storage/notifications/escalation';
-import type { RecordChange } from '../../storage/notifications/notification-log';
+import {
+  type EscalationRecord,
+  type GroupRecords,
+  NO_ESCALATION,
+  NO_GROUP_RECORDS,
+} from '../../storage/notifications/group-records';
+import type { GroupChanges } from '../../storage/notifications/notification-log';
 import {
   type DeliveredNotification,
-  ESCALATION,
-  type GroupRecords,
   isNotifiedAsFiring,
   NO_RECORD,
   type NotificationRecord,
@@ -56,8 +60,7 @@ export function findMoves(
 }
 
 /** A group that alerts come from. */
-interface Source {
-  readonly records: GroupRecords;
+interface Source extends GroupRecords {
   /** Fingerprints of the alerts that move. */
   readonly alerts: ReadonlySet<string>;
 }
@@ -75,47 +78,51 @@ export function carryOverRecords(
   recordsByGroup: ReadonlyMap<string, GroupRecords>,
   registry: IntegrationRegistry,
   nowMs: number,
-): RecordChange[] {
+): GroupChanges {
   const { id, route } = move.target;
   const selectOnCall = (groupId: string): GroupRecords => {
-    const records = [...(recordsByGroup.get(groupId) ?? [])];
-    return new Map(records.filter(([key]) => key === ESCALATION || toIntegrationName(key).receiver !== route.receiver));
+    const { byIntegration, escalation } = recordsByGroup.get(groupId) ?? NO_GROUP_RECORDS;
+    const contacts = [...byIntegration].filter(([key]) => toIntegrationName(key).receiver !== route.receiver);
+    return { byIntegration: new Map(contacts), escalation };
   };
   const target = selectOnCall(id);
   const sources = Array.from(move.alertsBySource, ([groupId, alerts]) => ({
-    records: markDeliveredPages(selectOnCall(groupId), registry, nowMs),
+    ...markDeliveredPages(selectOnCall(groupId), registry, nowMs),
     alerts,
   }));
-  if (getLastSequence(target) > findMax(sources, ({ records }) => getLastSequence(records))) return [];
+  if (getLastSequence(target) > findMax(sources, getLastSequence)) return { changes: [] };
 
-  const keys = new Set(sources.flatMap(({ records }) => [...records.keys()]));
-  return [...keys].flatMap((key) => {
-    const current = target.get(key) ?? NO_RECORD;
-    const record = key === ESCALATION ? continueEscalation(current, sources) : continueContact(key, current, sources);
+  const keys = new Set(sources.flatMap(({ byIntegration }) => [...byIntegration.keys()]));
+  const changes = [...keys].flatMap((key) => {
+    const current = target.byIntegration.get(key) ?? NO_RECORD;
+    const record = continueContact(key, current, sources);
     return record === null ? [] : [{ integration: key, expectedRevision: current.revision, record }];
   });
+  return { changes, changedEscalation: continueEscalation(target.escalation ?? NO_ESCALATION, sources) };
 }
 
 /**
  * Returns a group's records with each delivered page marked as accepted. The group's next flush would do that, but a
  * route edit can come first, and only an accepted page can tell which alerts it did not cover (`Page.unpaged`).
  */
-function markDeliveredPages(records: GroupRecords, registry: IntegrationRegistry, nowMs: number): GroupRecords {
-  const record = records.get(ESCALATION);
-  if (record?.escalation === undefined) return records;
-  const pages = mapValues(record.escalation.pages, (page, name) => {
+function markDeliveredPages(group: GroupRecords, registry: IntegrationRegistry, nowMs: number): GroupRecords {
+  const { byIntegration: records, escalation } = group;
+  if (!escalation?.current) return group;
+  const pages = mapValues(escalation.current.pages, (page, name) => {
     const integrations = registry.listForReceiver(name);
     const outcome = page.outcome ?? getPageOutcome({ records, integrations, nowMs }, name, page.atMs);
     return outcome?.kind === 'accepted' ? { ...page, outcome } : page;
   });
-  return new Map(records).set(ESCALATION, { ...record, escalation: { ...record.escalation, pages } });
+  return { ...group, escalation: { ...escalation, current: { ...escalation.current, pages } } };
 }
 
 /** Returns the highest sequence number among a group's notifications and escalation changes, or 0 if there are none. */
-function getLastSequence(records: GroupRecords): number {
-  return findMax([...records.values()], ({ sequence, lastNotified, pending, escalation }) => {
-    return escalation === undefined ? ((pending ?? lastNotified)?.sequence ?? 0) : sequence;
-  });
+function getLastSequence({ byIntegration, escalation }: GroupRecords): number {
+  const notified = findMax(
+    [...byIntegration.values()],
+    ({ lastNotified, pending }) => (pending ?? lastNotified)?.sequence ?? 0,
+  );
+  return escalation?.current ? Math.max(notified, escalation.sequence) : notified;
 }
 
 /**
@@ -130,8 +137,8 @@ function continueContact(
   current: NotificationRecord,
   sources: readonly Source[],
 ): NotificationRecord | null {
-  const parts = sources.flatMap(({ records, alerts }) => {
-    const { lastNotified, pending, lastFailed } = records.get(key) ?? NO_RECORD;
+  const parts = sources.flatMap(({ byIntegration, alerts }) => {
+    const { lastNotified, pending, lastFailed } = byIntegration.get(key) ?? NO_RECORD;
     const part = lastNotified && narrowNotification(lastNotified, alerts);
     if (part === null) return [];
     // A later notification that failed or is still pending may have been delivered anyway, and may have reported an
@@ -144,13 +151,16 @@ function continueContact(
   const latest = parts.reduce((a, b) => (b.sequence > a.sequence ? b : a));
   const acknowledged = parts.flatMap((part) => Object.entries(part.acknowledged ?? {}));
   // A later page of an escalation that is over must not count for one that continues.
-  const pagedAtMs = findMax(selectRunning(sources), ({ records }) => records.get(key)?.lastNotified?.pagedAtMs ?? 0);
+  const pagedAtMs = findMax(
+    selectRunning(sources),
+    ({ byIntegration }) => byIntegration.get(key)?.lastNotified?.pagedAtMs ?? NEVER_PAGED_MS,
+  );
   const lastNotified: DeliveredNotification = {
     ...latest,
     atMs: Math.max(latest.atMs, getAmendedTimeMs(current.lastNotified)),
     firing: unique(parts.flatMap(({ firing }) => firing)),
     open: unique(parts.flatMap(openFingerprints)),
-    ...(pagedAtMs > 0 && { pagedAtMs }),
+    ...(pagedAtMs > NEVER_PAGED_MS && { pagedAtMs }),
     ...(acknowledged.length > 0 && { acknowledged: Object.fromEntries(acknowledged) }),
   };
   return { ...current, sequence: Math.max(current.sequence, latest.sequence), lastNotified };
@@ -185,24 +195,23 @@ function narrowNotification(notified: DeliveredNotification, alerts: ReadonlySet
  * If several sources have one, the running escalation that started first continues, as if the alerts had always been in
  * one group.
  */
-function continueEscalation(current: NotificationRecord, sources: readonly Source[]): NotificationRecord | null {
-  const candidates = selectRunning(sources).flatMap(({ records }) => records.get(ESCALATION)?.escalation ?? []);
+function continueEscalation(record: EscalationRecord, sources: readonly Source[]): EscalationRecord | null {
+  const candidates = selectRunning(sources).flatMap((source) => source.escalation?.current ?? []);
   const [escalation, ...others] = candidates.sort(ascending('startMs'));
   if (escalation === undefined) return null;
-  const sequence = findMax(sources, ({ records }) => records.get(ESCALATION)?.sequence ?? 0, current.sequence + 1);
+  const sequence = findMax(sources, (source) => source.escalation?.sequence ?? 0, record.sequence + 1);
   const pages = mapValues(mergePages(escalation, others), (page, name) => {
     const unpaged = sources.flatMap((source) => listUnpagedAlerts(name, source));
     return unpaged.length === 0 || page.outcome?.kind !== 'accepted' ? page : { ...page, unpaged };
   });
-  return { ...current, sequence, escalation: { ...escalation, pages } };
+  return { ...record, sequence, current: { ...escalation, pages } };
 }
 
 /** Returns the sources whose escalation is running, or all sources if none is. */
 function selectRunning(sources: readonly Source[]): readonly Source[] {
-  const running = sources.filter(({ records }) => {
-    const escalation = records.get(ESCALATION)?.escalation;
-    return escalation && escalation.pausedSinceMs === undefined;
-  });
+  const running = sources.filter(
+    ({ escalation }) => escalation?.current && escalation.current.pausedSinceMs === undefined,
+  );
   return running.length > 0 ? running : sources;
 }
 
@@ -226,8 +235,8 @@ function mergePages(continued: Escalation, others: readonly Escalation[]): Escal
  * Returns the moved alerts that a source's escalation may not have paged someone for, even if they have had an update
  * about them. Only one escalation continues, so it has to page for these alerts in place of the others.
  */
-function listUnpagedAlerts(name: string, { records, alerts }: Source): readonly string[] {
-  const page = records.get(ESCALATION)?.escalation?.pages[name];
+function listUnpagedAlerts(name: string, { escalation, alerts }: Source): readonly string[] {
+  const page = escalation?.current?.pages[name];
   if (page?.outcome?.kind !== 'accepted') return [...alerts];
   return selectListed(alerts, page.unpaged ?? []);
 }

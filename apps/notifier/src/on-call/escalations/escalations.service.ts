@@ -3,8 +3,8 @@ import type * as api from '@tocsin/api/receivers';
 import { Clock } from '@tocsin/common/time/clock';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { DeliveryGates } from '../../dispatch/delivery/limits/delivery-gates.service';
+import { NO_GROUP_RECORDS } from '../../storage/notifications/group-records';
 import { NotificationLog } from '../../storage/notifications/notification-log';
-import { ESCALATION, type NotificationRecord } from '../../storage/notifications/notification-record';
 import { ActiveOnCall } from '../active-on-call';
 import { resolveSteps } from '../policies/escalation-policy';
 import { listUpcomingContacts } from './contact-timing';
@@ -36,8 +36,9 @@ export class EscalationsService {
     const getFullAtMs = (key: string): number | undefined => this.gates.state(key)?.fullAtMs;
     const escalations = groups.map(({ id, route, policy }) => {
       const nowMs = clock.nowMs();
-      const records = loaded.records.get(id) ?? new Map<string, NotificationRecord>();
-      const escalation = records.get(ESCALATION)?.escalation ?? null;
+      const ofGroup = loaded.records.get(id) ?? NO_GROUP_RECORDS;
+      const records = ofGroup.byIntegration;
+      const escalation = ofGroup.escalation?.current ?? null;
       const integrations = Object.keys(escalation?.pages ?? {}).flatMap((name) =>
         active.integrations.listForReceiver(name),
       );

@@ -10,7 +10,8 @@ import { FaultyDisk } from '@tocsin/state/testing/faulty-disk';
 import { describe, expect, it } from 'vitest';
 import { DiskNotificationLog } from './disk-notification-log.store';
 import { describeNotificationLog, RETENTION_MS } from './notification-log.contract';
-import { ESCALATION, NO_RECORD } from './notification-record';
+import { NO_RECORD } from './notification-record';
+import { ESCALATION_ROW } from './record-rows';
 
 async function openLog(path: string, clock: FakeClock, position: () => number) {
   const disk = new FaultyDisk();
@@ -71,7 +72,7 @@ describe('DiskNotificationLog', () => {
     const fence = { queue: 'groups' as const, claim, next };
     expect(await log.write([{ groupId: 'g', fence, changes: [change], arms: [] }])).toEqual(['written']);
     expect(await flushQueue.dueTimes('l', ['g'])).toEqual([next.unchanged]);
-    expect((await log.load(['g'])).records.get('g')?.get('i')?.sequence).toBe(7);
+    expect((await log.load(['g'])).records.get('g')?.byIntegration.get('i')?.sequence).toBe(7);
     await store.close();
     await rm(path, { recursive: true });
   });
@@ -134,13 +135,13 @@ describe('DiskNotificationLog with too many empty groups', () => {
       await log.expire([{ groupId, expiresAtMs: clock.nowMs() + 1 }]);
     };
 
-    await addEmptyGroup('paused', ESCALATION);
+    await addEmptyGroup('paused', ESCALATION_ROW);
     for (let index = 0; index < 100; index++) await addEmptyGroup(`plain ${index}`, 'i');
     const open = { ...NO_RECORD, lastNotified: { sequence: 1, atMs: 1, firing: ['a'], resolved: [] } };
     for (let index = 0; index < 20; index++) await addEmptyGroup(`open ${index}`, 'i', open);
     expect([...log.groupIds()]).toContain('paused');
 
-    for (let index = 0; index < 100; index++) await addEmptyGroup(`escalated ${index}`, ESCALATION);
+    for (let index = 0; index < 100; index++) await addEmptyGroup(`escalated ${index}`, ESCALATION_ROW);
     // Each write checks a few groups.
     for (let index = 0; index < 10; index++) await log.write([]);
     const kept = [...log.groupIds()].filter((groupId) => !groupId.startsWith('open'));

@@ -1,6 +1,7 @@
 import type { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { type Arm, type DueQueue, LEASE_MS } from '@tocsin/state/due-queue/due-queue';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { NO_ESCALATION, NO_GROUP_RECORDS } from './group-records';
 import type { FailedNotificationIndex, Fence, NotificationLog, RecordWrite } from './notification-log';
 import {
   type DeliveredNotification,
@@ -51,14 +52,14 @@ export function describeNotificationLog(name: string, open: () => Promise<Notifi
 
     async function recordOf(log: NotificationLog, groupId: string, integration: string) {
       const { records } = await log.load([groupId]);
-      return records.get(groupId)?.get(integration);
+      return records.get(groupId)?.byIntegration.get(integration);
     }
 
     it('returns no records for unknown groups', async () => {
       const { records } = await a.load(['g1', 'g2']);
       expect([...records]).toEqual([
-        ['g1', new Map()],
-        ['g2', new Map()],
+        ['g1', NO_GROUP_RECORDS],
+        ['g2', NO_GROUP_RECORDS],
       ]);
     });
 
@@ -77,6 +78,23 @@ export function describeNotificationLog(name: string, open: () => Promise<Notifi
       }
     });
 
+    it('keeps an escalation apart from the integrations, under a revision of its own', async () => {
+      const current = { startMs: 1, step: null, pages: {} };
+      const changedEscalation = { ...NO_ESCALATION, sequence: 5, current, lastFailed };
+      const write = (integration: string) => ({
+        ...aWrite('g1', [{ integration, expectedRevision: 0, record: aRecord(1) }]),
+        changedEscalation,
+      });
+      expect(await a.write([write('x'), write('y')])).toEqual(['written', 'conflict']);
+      for await (const log of everywhere()) {
+        const { byIntegration, escalation } = (await log.load(['g1'])).records.get('g1')!;
+        expect([...byIntegration.keys()]).toEqual(['x']);
+        expect(escalation).toMatchObject({ ...changedEscalation, revision: 1 });
+        const { entries } = await log.failedNotifications(10, '');
+        expect(entries).toEqual([{ groupId: 'g1', integration: 'people on call', failed: lastFailed }]);
+      }
+    });
+
     it('separates groups and integrations', async () => {
       const write = (groupId: string, integration: string, sequence: number) =>
         aWrite(groupId, [{ integration, expectedRevision: 0, record: aRecord(sequence) }]);
@@ -84,7 +102,7 @@ export function describeNotificationLog(name: string, open: () => Promise<Notifi
       const { records } = await b.load(['g1', 'g11']);
       const sequences = [...records].map(([id, of]) => [
         id,
-        [...of].map(([key, { sequence }]) => [key, sequence]).sort(),
+        [...of.byIntegration].map(([key, { sequence }]) => [key, sequence]).sort(),
       ]);
       expect(sequences).toEqual([
         [
@@ -120,7 +138,7 @@ export function describeNotificationLog(name: string, open: () => Promise<Notifi
       );
       expect(new Set(await a.write(writes))).toEqual(new Set(['written']));
       const { records } = await b.load(ids);
-      expect(ids.map((id) => records.get(id)?.get('x')?.sequence)).toEqual(ids.map((_, index) => index));
+      expect(ids.map((id) => records.get(id)?.byIntegration.get('x')?.sequence)).toEqual(ids.map((_, index) => index));
       expect((await harness.deliveryQueue.dueTimes('partition', ids)).every((dueMs) => dueMs !== null)).toBe(true);
     });
 
@@ -136,7 +154,7 @@ export function describeNotificationLog(name: string, open: () => Promise<Notifi
       );
       expect(results).toEqual(['written', 'written', 'written', 'conflict', 'written']);
       const { records } = await b.load(ids);
-      expect(ids.map((id) => records.get(id)?.get('x')?.lastFailed?.error === error)).toEqual([
+      expect(ids.map((id) => records.get(id)?.byIntegration.get('x')?.lastFailed?.error === error)).toEqual([
         true,
         true,
         true,
@@ -300,7 +318,12 @@ export function describeNotificationLog(name: string, open: () => Promise<Notifi
       await harness.elapse(60_001);
       for await (const log of everywhere()) {
         const loaded = await log.load(['expired', 'kept', 'again', 'unknown']);
-        expect([...loaded.records].map(([, of]) => of.get('x')?.sequence)).toEqual([undefined, 1, 2, undefined]);
+        expect([...loaded.records].map(([, of]) => of.byIntegration.get('x')?.sequence)).toEqual([
+          undefined,
+          1,
+          2,
+          undefined,
+        ]);
       }
     });
 
@@ -417,7 +440,7 @@ const lastFailed: FailedNotification = {
 };
 
 function aRecord(sequence: number): NotificationRecord {
-  return { ...NO_RECORD, sequence, escalation: { startMs: 1, step: null, pages: {}, pausedSinceMs: 2 } };
+  return { ...NO_RECORD, sequence };
 }
 
 export function aPendingNotification(sequence: number): PendingNotification {

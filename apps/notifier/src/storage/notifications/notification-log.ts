@@ -1,8 +1,9 @@
 import { hash } from 'node:crypto';
 import type { Arm, Claim, NextDue } from '@tocsin/state/due-queue/due-queue';
+import type { EscalationRecord, GroupRecords } from './group-records';
 import type { FailedNotification, NotificationRecord } from './notification-record';
 
-/** Stores the notification records, by group id and integration key. */
+/** Stores each group's notification records and its escalation. */
 export abstract class NotificationLog {
   /**
    * Loads these groups' records, together with the position of the latest alert change at that moment. The caller uses
@@ -27,16 +28,27 @@ export abstract class NotificationLog {
 export interface LoadedRecords {
   /** The position of the alert store's change stream when the records were read. */
   position: number;
-  /** By group id, then integration key. Groups without records have an empty map. */
-  records: ReadonlyMap<string, ReadonlyMap<string, NotificationRecord>>;
+  /** By group ID. It has an entry for every requested group, even if nothing is stored for it. */
+  records: ReadonlyMap<string, GroupRecords>;
 }
 
-/** An atomic change to the notification records of one group. */
-export interface RecordWrite {
+/** Changes to the records of one group. */
+export interface GroupChanges {
+  readonly changes: readonly RecordChange[];
+  /** The escalation's new record, with the revision that was read. Null or absent if it is unchanged. */
+  readonly changedEscalation?: EscalationRecord | null;
+}
+
+/** Returns whether there is anything to write. */
+export function hasChanges({ changes, changedEscalation }: GroupChanges): boolean {
+  return changes.length > 0 || Boolean(changedEscalation);
+}
+
+/** An atomic change to the records of one group. */
+export interface RecordWrite extends GroupChanges {
   groupId: string;
   /** The writer's lease on a queue entry. If another notifier has taken the entry over, the write fails as `lost`. */
   fence: Fence | null;
-  changes: readonly RecordChange[];
   /** The delivery attempts to schedule together with the write. */
   arms: readonly Arm[];
   /** If set, the write doesn't cancel a scheduled deletion of the group's records. */
@@ -91,9 +103,29 @@ export interface FailedNotificationPage {
 /** A failed notification with the group and integration that it belongs to. */
 export interface FailedNotificationEntry {
   readonly groupId: string;
-  /** `receiver/kind/index`. */
+  /** `receiver/kind/index`, or `PEOPLE_ON_CALL`. */
   readonly integration: string;
   readonly failed: FailedNotification;
+}
+
+/** What users see in place of an integration if an escalation can reach no one. It is stored, so it can't change. */
+export const PEOPLE_ON_CALL = 'people on call';
+
+/** Returns whether a failed notification says that an escalation can reach no one. */
+export function isEscalationFailure({ integration }: FailedNotificationEntry): boolean {
+  return integration === PEOPLE_ON_CALL;
+}
+
+/** Returns the failed notifications of a group's integrations and of its escalation. */
+export function listFailedNotifications(
+  groupId: string,
+  { byIntegration, escalation }: GroupRecords,
+): FailedNotificationEntry[] {
+  const entries = [...byIntegration].flatMap(([integration, { lastFailed: failed }]) =>
+    failed === null ? [] : [{ groupId, integration, failed }],
+  );
+  if (escalation?.lastFailed) entries.push({ groupId, integration: PEOPLE_ON_CALL, failed: escalation.lastFailed });
+  return entries;
 }
 
 /** Returns a failed notification's ID for the API and CLI: the group ID and a short hash of the integration key. */

@@ -21,7 +21,7 @@ describe('RedisNotificationLog', () => {
     const log = new RedisNotificationLog({ redis: connection.commands, keys, clock, queues, unreadable });
     const stored = '7 {"revision":7,"sequence":"x","lastNotified":{"firing":["a"],"withoutData":{"b":"B"}}}';
     await redis.admin.hset(keys.notificationRecords('g'), 'team/webhook/0', stored);
-    const load = async () => (await log.load(['g'])).records.get('g')?.get('team/webhook/0');
+    const load = async () => (await log.load(['g'])).records.get('g')?.byIntegration.get('team/webhook/0');
     expect(await load()).toEqual({ ...createUnreadableRecord(7), salvagedWithoutData: { b: 'B' } });
     expect(unreadable.count).toBe(0);
     const record = { ...NO_RECORD, sequence: 3 };

@@ -6,6 +6,7 @@ import { type RedisSource } from '../shared-rows/redis-stream';
 import forgetFailedNotificationsLua from './commands/forgetFailedNotifications-N.lua';
 import loadRecordsLua from './commands/loadRecords-N.lua';
 import writeRecordsLua from './commands/writeRecords-N.lua';
+import { type GroupRecords, NO_GROUP_RECORDS } from './group-records';
 import {
   type FailedNotificationEntry,
   type FailedNotificationIndex,
@@ -18,8 +19,9 @@ import {
   type RecordWrite,
   type RecordWriteResult,
 } from './notification-log';
-import { type NotificationRecord, createUnreadableRecord } from './notification-record';
+import { createUnreadableRecord } from './notification-record';
 import { decodeRecord, encodeRecord, salvageRecord } from './record-codec';
+import { listRowChanges, type RecordRow, toGroupRecords, toGroupRows } from './record-rows';
 
 const loadRecords = createLuaCommand('loadRecords-N', loadRecordsLua);
 const writeRecords = createLuaCommand('writeRecords-N', writeRecordsLua, dueSnippets);
@@ -57,7 +59,7 @@ export class RedisNotificationLog implements NotificationLog, FailedNotification
   constructor(private readonly options: RedisNotificationLogOptions) {}
 
   async load(groupIds: readonly string[]): Promise<LoadedRecords> {
-    const records = new Map<string, ReadonlyMap<string, NotificationRecord>>();
+    const records = new Map<string, GroupRecords>();
     let position = 0;
     for (let start = 0; start === 0 || start < groupIds.length; start += MAX_GROUPS) {
       const part = groupIds.slice(start, start + MAX_GROUPS);
@@ -68,26 +70,25 @@ export class RedisNotificationLog implements NotificationLog, FailedNotification
     return { position, records };
   }
 
-  private decode(groupId: string, flat: readonly string[]): ReadonlyMap<string, NotificationRecord> {
+  private decode(groupId: string, flat: readonly string[]): GroupRecords {
     const { unreadable } = this.options;
-    const records = new Map<string, NotificationRecord>();
+    const rows = new Map<string, RecordRow>();
     for (const [integration = '', text = ''] of chunk(flat, 2)) {
       const record = unreadable.read('notification-records', `${groupId} ${integration}`, () => decodeRecord(text));
-      records.set(
+      rows.set(
         integration,
         record ?? { ...createUnreadableRecord(Number.parseInt(text, 10) || 0), ...salvageRecord(text) },
       );
     }
-    return records;
+    return toGroupRecords(rows);
   }
 
   async write(writes: readonly RecordWrite[]): Promise<readonly RecordWriteResult[]> {
     const results: RecordWriteResult[] = [];
-    const parts = splitBySize(writes.map(encodeWrite), MAX_GROUPS, MAX_TEXT, ({ records }) =>
-      sumBy(records, ({ length }) => length),
-    );
+    const encoded = writes.map(encodeWrite);
+    const parts = splitBySize(encoded, MAX_GROUPS, MAX_TEXT, ({ records }) => sumBy(records, ({ length }) => length));
     for (const part of parts) results.push(...(await this.writePart(part)));
-    if (writes.some(({ changes }) => changes.some(({ record }) => record.lastFailed !== null))) await this.checkIndex();
+    if (encoded.some(({ changes }) => changes.some(({ isFailed }) => isFailed))) await this.checkIndex();
     return results;
   }
 
@@ -113,7 +114,8 @@ export class RedisNotificationLog implements NotificationLog, FailedNotification
     const entries: FailedNotificationEntry[] = [];
     const outdated: typeof places = [];
     for (const place of places) {
-      const failed = records.get(place.groupId)?.get(place.integration)?.lastFailed ?? null;
+      const rows = toGroupRows(records.get(place.groupId) ?? NO_GROUP_RECORDS);
+      const failed = rows.get(place.integration)?.lastFailed ?? null;
       if (failed === null) outdated.push(place);
       else entries.push({ ...place, failed });
     }
@@ -216,17 +218,16 @@ interface EncodedWrite {
 }
 
 function encodeWrite(write: RecordWrite): EncodedWrite {
+  const changes = listRowChanges(write);
   return {
     write,
-    changes: write.changes.map(({ integration, expectedRevision, record }) => ({
+    changes: changes.map(({ integration, expectedRevision, record }) => ({
       integration,
       revision: String(expectedRevision),
       name: toFailedNotificationKey(write.groupId, integration),
       isFailed: record.lastFailed !== null,
     })),
-    records: write.changes.map(({ expectedRevision, record }) =>
-      encodeRecord({ ...record, revision: expectedRevision + 1 }),
-    ),
+    records: changes.map(({ expectedRevision, record }) => encodeRecord({ ...record, revision: expectedRevision + 1 })),
   };
 }
 

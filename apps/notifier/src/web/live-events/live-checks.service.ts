@@ -10,7 +10,6 @@ import { HealthService } from '../../insights/health/health.service';
 import { findRepeatPageMs, isResponseOverdue } from '../../on-call/escalations/exhausted-escalation';
 import { resolveSteps } from '../../on-call/policies/escalation-policy';
 import { NotificationLog } from '../../storage/notifications/notification-log';
-import { ESCALATION } from '../../storage/notifications/notification-record';
 
 /** The findings that the web UI shows without being asked, and that no event announces. */
 export interface LiveChecks {
@@ -99,7 +98,7 @@ export class LiveChecksService {
     const { records } = await this.records.load(groups.map(({ id }) => id));
     const nowMs = this.clock.nowMs();
     for (const { id, route } of groups) {
-      const escalation = records.get(id)?.get(ESCALATION)?.escalation;
+      const escalation = records.get(id)?.escalation?.current;
       const policy = policies.get(route.receiver);
       if (!escalation || policy === undefined) continue;
       const steps = resolveSteps(policy, nowMs);

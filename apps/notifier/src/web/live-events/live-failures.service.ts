@@ -6,12 +6,12 @@ import { Clock, resultWithin } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { ActiveConfig } from '../../config/active-config';
 import { DeliveryQueue } from '../../storage/notifications/due-queues';
+import type { GroupRecords } from '../../storage/notifications/group-records';
 import { FailedNotificationIndex, NotificationLog } from '../../storage/notifications/notification-log';
 import {
-  ESCALATION,
-  type GroupRecords,
   type NotificationRecord,
   openFingerprints,
+  type RecordsByIntegration,
 } from '../../storage/notifications/notification-record';
 
 /** The failed notifications that the web UI shows. */
@@ -130,19 +130,18 @@ export class LiveFailuresService {
     return fewestFirst.flat().slice(0, MAX_MARKED);
   }
 
-  private summarizeFailures(records: GroupRecords): GroupFailures {
+  private summarizeFailures({ byIntegration: records, escalation }: GroupRecords): GroupFailures {
     const integrations: string[] = [];
     const retrying: string[] = [];
     let retriedSinceMs = Infinity;
     for (const [integration, { lastFailed, pending }] of records) {
-      if (integration === ESCALATION) continue;
       if (lastFailed !== null) integrations.push(integration);
       else if (pending !== null && pending.attempts > 0) {
         retrying.push(integration);
         retriedSinceMs = Math.min(retriedSinceMs, pending.decidedAtMs);
       }
     }
-    const unreachable = records.get(ESCALATION)?.lastFailed;
+    const unreachable = escalation?.lastFailed;
     // If everyone on call is unreachable, the group's receiver is still notified, provided that it has integrations.
     const mayArrive = ([key, { pending }]: [string, NotificationRecord]): boolean =>
       pending !== null || toIntegrationName(key).receiver === unreachable?.receiver;
@@ -158,7 +157,7 @@ export class LiveFailuresService {
   }
 }
 
-function createNotifiedTest(records: GroupRecords): GroupFailures['hasNotified'] {
+function createNotifiedTest(records: RecordsByIntegration): GroupFailures['hasNotified'] {
   const notified = new Set<string>();
   let hasImported = false;
   for (const { lastNotified } of records.values()) {

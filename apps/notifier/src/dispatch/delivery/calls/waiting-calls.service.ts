@@ -29,8 +29,8 @@ export class WaitingCallsService {
     const groupIds = await this.deliveryQueue.members(integrationKey);
     for (const batch of chunk(groupIds, MAX_BATCH)) {
       const { records } = await this.records.load(batch);
-      for (const [groupId, recordsByKey] of records) {
-        const { pending } = recordsByKey.get(integrationKey) ?? NO_RECORD;
+      for (const [groupId, { byIntegration }] of records) {
+        const { pending } = byIntegration.get(integrationKey) ?? NO_RECORD;
         if (pending === null) continue;
         const firing = pending.alerts.filter(isNotifiedAsFiring);
         const { resolvedOrSuppressed, acknowledged } = this.openAlerts.findClosed(

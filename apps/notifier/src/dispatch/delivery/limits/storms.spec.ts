@@ -33,7 +33,7 @@ describe('a large group with four integrations', () => {
     expect(sizes).toEqual([500, 500, 500, 500]);
     expect(annotationSets).toEqual(new Set([...fixture.alertStore.alerts.values()].map((one) => one.annotations)));
     const { records } = await fixture.records.load([...fixture.records.groupIds()]);
-    const stored = [...records.values()].flatMap((byIntegration) => [...byIntegration.values()]);
+    const stored = [...records.values()].flatMap(({ byIntegration }) => [...byIntegration.values()]);
     expect(stored.map(({ pending }) => pending?.alerts.length)).toEqual(sizes);
     for (const record of stored) expect(encodeRecord(record).length).toBeLessThan(500 * 60);
   });

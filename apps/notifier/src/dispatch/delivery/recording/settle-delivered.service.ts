@@ -3,13 +3,13 @@ import type { MemberRevision } from '@tocsin/state/due-queue/due-queue';
 import { AlertStore, type AlertWrite } from '../../../storage/alerts/alert-store';
 import { createSettleWrite, MAX_BATCH_WRITES } from '../../../storage/alerts/plan-writes';
 import { FlushQueue } from '../../../storage/notifications/due-queues';
+import { type GroupRecords, NO_GROUP_RECORDS } from '../../../storage/notifications/group-records';
 import { NotificationLog } from '../../../storage/notifications/notification-log';
 import {
-  type GroupRecords,
   isNotifiedAsFiring,
   isStillDue,
-  type NotificationRecord,
   type PendingNotification,
+  type RecordsByIntegration,
 } from '../../../storage/notifications/notification-record';
 import { getLatestRecordExpiryMs, getRecordExpiryMs, planExpiry } from '../../../storage/notifications/record-expiry';
 import { ActiveDispatch, listGroupIntegrations } from '../../active-dispatch';
@@ -28,7 +28,7 @@ type Expiry = Parameters<NotificationLog['expire']>[0][number];
 export class SettleDeliveredService {
   private readonly loads = new MicroBatch<string, GroupRecords>(async (groupIds) => {
     const { records } = await this.records.load(groupIds);
-    return groupIds.map((groupId) => records.get(groupId) ?? new Map<string, NotificationRecord>());
+    return groupIds.map((groupId) => records.get(groupId) ?? NO_GROUP_RECORDS);
   }, MAX_BATCH);
   private readonly writes = new MicroBatch<AlertWrite, void>(async (writes) => {
     await this.alertStore.commit({ writes, arms: [] });
@@ -51,7 +51,7 @@ export class SettleDeliveredService {
     const { alerts, isGroupEmpty } = findAlertsLeavingGroup(delivered);
     if (alerts.length === 0) return;
     const records = await this.loads.add(groupId);
-    if (this.isAnyStillDue(records, delivered, alerts)) return;
+    if (this.isAnyStillDue(records.byIntegration, delivered, alerts)) return;
     await Promise.all(alerts.map((alert) => this.writes.add(createSettleWrite(alert, groupId))));
     if (!isGroupEmpty) return;
 
@@ -69,7 +69,7 @@ export class SettleDeliveredService {
   }
 
   private isAnyStillDue(
-    records: GroupRecords,
+    records: RecordsByIntegration,
     delivered: PendingNotification,
     alerts: readonly { readonly fingerprint: string }[],
   ): boolean {

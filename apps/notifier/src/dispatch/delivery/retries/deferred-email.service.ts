@@ -60,7 +60,7 @@ export class DeferredEmailService {
       await sleep(this.clock, WATCH_INTERVAL_MS, watch.signal);
       if (watch.signal.aborted) return;
       const loaded = await this.records.load([claim.id]).catch(() => null);
-      if (loaded?.records.get(claim.id)?.get(claim.partition)?.pending) return watch.abort();
+      if (loaded?.records.get(claim.id)?.byIntegration.get(claim.partition)?.pending) return watch.abort();
     }
   }
 }

@@ -44,7 +44,7 @@ const listWarnings = () =>
 
 async function loadRecord() {
   const groupId = fixture.events.find(({ kind }) => kind === 'delivered')?.group ?? '';
-  return (await fixture.records.load([groupId])).records.get(groupId)?.get('team/webhook/0') ?? NO_RECORD;
+  return (await fixture.records.load([groupId])).records.get(groupId)?.byIntegration.get('team/webhook/0') ?? NO_RECORD;
 }
 
 describe('an email that misses a recipient', () => {

@@ -5,6 +5,7 @@ import type { CurrentSuppression } from '../../../dispatch/current-suppression';
 import type { GroupFlush } from '../../../dispatch/flush/flush-report.service';
 import { type GroupRef, listGroupMembers } from '../../../dispatch/groups';
 import type { AlertView } from '../../../storage/alerts/alert-store';
+import { hasChanges } from '../../../storage/notifications/notification-log';
 import { findSuppressed } from '../../../suppression/suppression';
 
 /** The input of a regular flush that changed nothing. */
@@ -74,7 +75,7 @@ function isIdle({ claim, group, context, decision }: GroupFlush): boolean {
   const isDelivering = context.records.values().some(({ pending }) => pending !== null);
   // A paused escalation ends after a while without asking for a flush.
   const isPaused = decision.escalation?.pausedSinceMs !== undefined;
-  return isRegular && decision.changes.length === 0 && !isDelivering && !isPaused;
+  return isRegular && !hasChanges(decision) && !isDelivering && !isPaused;
 }
 
 /** Returns the next time at which an escalation moves on, a repeat is due, or an alert ends. */

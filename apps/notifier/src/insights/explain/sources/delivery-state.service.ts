@@ -2,9 +2,9 @@ import { Injectable } from '@nestjs/common';
 import { ActiveConfig } from '../../../config/active-config';
 import { DeliveryGates } from '../../../dispatch/delivery/limits/delivery-gates.service';
 import type { GroupRef } from '../../../dispatch/groups';
-import type { GroupRecords } from '../../../storage/notifications/notification-record';
 import { ReportedEnds } from '../../../storage/alerts/reported-ends';
 import { DeliveryQueue, FlushQueue } from '../../../storage/notifications/due-queues';
+import type { GroupRecords } from '../../../storage/notifications/group-records';
 import { findImportHold, ImportHoldStore } from '../../../storage/notifications/import-hold';
 import { NotificationLog } from '../../../storage/notifications/notification-log';
 import type { ExplainSource } from '../trace-group';
@@ -53,7 +53,7 @@ export class DeliveryStateService {
       if (dueMs !== null) attempts.set(`${groupId} ${key}`, dueMs);
     };
     const pending = [...records].flatMap(([groupId, ofGroup]) =>
-      [...ofGroup].flatMap(([key, record]) => (record.pending === null ? [] : [load(groupId, key)])),
+      [...ofGroup.byIntegration].flatMap(([key, record]) => (record.pending === null ? [] : [load(groupId, key)])),
     );
     await Promise.all(pending);
     return attempts;
