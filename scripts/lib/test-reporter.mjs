@@ -25,7 +25,8 @@ export default class TestReporter extends MinimalReporter {
   reportTestSummary() {}
 
   onTestRunEnd(modules, unhandledErrors, reason) {
-    super.onTestRunEnd(modules, unhandledErrors, reason);
+    // If one of several lanes has no matching files, Vitest would print all its patterns.
+    if (modules.length > 0 || reason !== 'passed') super.onTestRunEnd(modules, unhandledErrors, reason);
     // For an unhandled error, Vitest records which file was running at the time.
     const blamed = new Set(unhandledErrors.map((error) => error.VITEST_TEST_PATH));
     const files = modules.map((module) => ({

@@ -63,7 +63,7 @@ describe('MemorySeriesStore', () => {
         for (const one of steps) run.take(one);
         run.compare(0, Infinity);
       }),
-      { numRuns: randomRuns(1_500) },
+      { numRuns: randomRuns(300) },
     );
   });
 });

@@ -145,7 +145,7 @@ export function echoedConfig(servers: Places, file: WriteFile): string {
   };
   return JSON.stringify({
     global: { smtp_from: 'b@example.test', smtp_smarthost: `127.0.0.1:${servers.smtp.port}`, smtp_require_tls: false },
-    route: { receiver: 'all', group_by: ['alertname'], group_wait: '1s', group_interval: '10s', repeat_interval: '5m' },
+    route: { receiver: 'all', group_by: ['alertname'], group_wait: '1s', group_interval: '2s', repeat_interval: '5m' },
     receivers: [{ name: 'all', ...receiver }],
   });
 }

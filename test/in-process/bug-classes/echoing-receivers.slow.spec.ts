@@ -35,9 +35,10 @@ describe('secrets sent to receivers that repeat them', { timeout: 600_000 }, () 
     const notifier = await started.add(new ClockedNotifier(new FakeClock(NOON_MS), { log }));
     await notifier.start(config);
     await notifier.fire(['a', 'b']);
-    await notifier.pass(12_000);
+    // This is enough for several retries and a second flush.
+    await notifier.pass(3_000);
     await notifier.resolve(['a']);
-    await notifier.pass(12_000);
+    await notifier.pass(3_000);
 
     // The receivers were sent the secrets.
     const targets = [servers.http, servers.secure].flatMap(({ requests }) => requests.map(({ target }) => target));

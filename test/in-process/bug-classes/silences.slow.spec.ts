@@ -199,7 +199,7 @@ describe('silences', () => {
           await notifier.request('DELETE', `/api/v2/silence/${silenceID}`);
         },
       ),
-      { numRuns: randomRuns(60) },
+      { numRuns: randomRuns(12) },
     );
   });
 

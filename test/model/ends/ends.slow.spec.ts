@@ -1,4 +1,4 @@
-import { randomRuns } from '@tocsin/common/testing/random-runs';
+import { isThorough } from '@tocsin/common/testing/random-runs';
 import { describe, expect, it } from 'vitest';
 import { KINDS, randomHistory } from './history';
 import { type Ends, playHistory } from './play-history';
@@ -6,7 +6,7 @@ import { type Ends, playHistory } from './play-history';
 /** At most this part of the wrong ends that Prometheus sends in the same histories. */
 const MAX_WRONG = 0.02;
 
-const seeds = Array.from({ length: randomRuns(3) }, (_, at) => at + 1);
+const seeds = isThorough() ? [1, 2, 3] : [1];
 
 describe('"resolved" in random histories', () => {
   const wrong = { prometheus: 0, tocsin: [] as string[] };

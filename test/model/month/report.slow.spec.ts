@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { isThorough, randomRuns, testSeeds } from '@tocsin/common/testing/random-runs';
 import { describe, expect, it } from 'vitest';
 import { type Random, randomFrom } from '../../support/random';
-import { LIMIT_MS } from '../many-traces';
+import { LIMIT_MS, listSeeds } from '../many-traces';
 import { type Episode, loadMonthConfig, MONTH_MS, playMonth, withLongerFor } from './month';
 
 const SECOND_MS = 1_000;
@@ -33,7 +32,7 @@ function drawEpisodes(random: Random): Episode[] {
 describe('the report of a random month', () => {
   it('promises the number of escalations that a run with the longer "for" has', { timeout: LIMIT_MS }, async () => {
     let promises = 0;
-    for (const seed of testSeeds(randomRuns(isThorough() ? 200 : 10))) {
+    for (const seed of listSeeds({ long: 200, all: 10 })) {
       const random = randomFrom(seed);
       const grouping = {
         groupBy: random.pick(['alertname', 'alertname, instance']),

@@ -1,4 +1,3 @@
-import { isThorough, randomRuns, testSeeds } from '@tocsin/common/testing/random-runs';
 import { UTC } from '@tocsin/go/time/zone';
 import { anIntegration } from '@tocsin/notifier/app/testing/a-config';
 import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
@@ -9,7 +8,7 @@ import { mapSides } from '@tocsin/notifier/insights/backtest/side';
 import type { Receiver } from '@tocsin/notifier/receivers/receiver.schema';
 import { describe, expect, it } from 'vitest';
 import { type Random, randomFrom } from '../../support/random';
-import { LIMIT_MS } from '../many-traces';
+import { LIMIT_MS, listSeeds } from '../many-traces';
 import { NO_FAULTS } from '../world';
 import { addDelaysAndReassignments, isPhone } from './delays-and-reassignments';
 import {
@@ -157,7 +156,7 @@ function expectSamePages(simulated: readonly TimedPage[], played: PlayedNight, s
 describe('a backtest of a random night', () => {
   it('reproduces its pages, and predicts those of another configuration', { timeout: LIMIT_MS }, async () => {
     for (const seed of [
-      ...testSeeds(randomRuns(isThorough() ? 200 : 30)),
+      ...listSeeds({ long: 200, all: 30 }),
       WAITING_CALL_SEED,
       SIMULTANEOUS_ALERTS_SEED,
       IDLE_UNACKNOWLEDGE_SEED,

@@ -74,16 +74,23 @@ function stepsToRun(page: string): Step[] {
 
 const started = new Started();
 let surroundings: Surroundings;
-let reader: Reader;
 
 beforeAll(async () => {
-  await started.add(lockQuickStart());
   surroundings = await startSurroundings(started);
-  reader = await started.add(Reader.create(surroundings.standIns));
-}, LOCK_LIMIT_MS);
+}, 600_000);
 afterAll(() => started.stopAll());
 
-describe('the commands of the documentation', () => {
+describe('the commands of the tutorials', () => {
+  // `quick-start.spec.ts` waits for the lock, so it is released before the other pages.
+  const own = new Started();
+  let reader: Reader;
+
+  beforeAll(async () => {
+    await own.add(lockQuickStart());
+    reader = await own.add(Reader.create(surroundings.standIns));
+  }, LOCK_LIMIT_MS);
+  afterAll(() => own.stopAll());
+
   it.each(TUTORIALS)('work in %s, after the pages before it', async (page) => {
     if (BEFORE[page] !== undefined) await reader.run(BEFORE[page]);
     for (const step of stepsToRun(page)) await reader.follow(step);
@@ -98,7 +105,9 @@ describe('the commands of the documentation', () => {
     expect(subjects()[0]).toMatch(/^\[(?:Critical|Warning)\] DiskFull/);
     expect(subjects().filter((text) => !text.includes('DiskFull'))).toEqual([]);
   });
+});
 
+describe('the commands of the other pages', () => {
   it(`lead from a running Prometheus to an email in ${NEEDS_PROMETHEUS}`, async () => {
     const own = new Started();
     onTestFinished(() => own.stopAll());

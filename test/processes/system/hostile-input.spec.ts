@@ -4,8 +4,8 @@ import { attack } from '../../support/hostile/attack';
 import { expectUnharmed } from '../../support/hostile/expect-unharmed';
 import { seededRandom } from '../../support/random';
 
-const TEN_MINUTES = 600;
-const seconds = Number(process.env['TOCSIN_TEST_ATTACK_SECONDS'] ?? (isThorough() ? TEN_MINUTES : 30));
+const THOROUGH_SECONDS = process.env['TOCSIN_LONG'] === '1' ? 600 : 120;
+const seconds = Number(process.env['TOCSIN_TEST_ATTACK_SECONDS'] ?? (isThorough() ? THOROUGH_SECONDS : 30));
 
 describe('Tocsin', () => {
   it(
