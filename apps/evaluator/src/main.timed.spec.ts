@@ -174,7 +174,7 @@ describe('startEvaluator', () => {
     await expect.poll(() => api.watching).toBe(1);
     await writeFile(join(folder, invalid), 'groups: 7');
     api.apply('shop', 'a', { groups: [{ name: 'a', interval: '100ms', rules: [{ alert: 'New', expr: 'up == 0' }] }] });
-    await expect.poll(() => sentOf('New'), { timeout: 10_000 }).toEqual(['firing']);
+    await expect.poll(() => sentOf('New')).toEqual(['firing']);
     expect(sentOf('Down')).toEqual(['firing']);
     await api.stop();
   });
@@ -231,7 +231,7 @@ describe('startEvaluator', () => {
     expect(await groups()).toEqual(['old']);
     expect(await textAt(`${url}/metrics`)).toContain('\ntocsin_kubernetes_api_unavailable 1\n');
     api.failure = null;
-    await expect.poll(groups, { timeout: 10_000 }).toEqual(['new']);
+    await expect.poll(groups).toEqual(['new']);
     await api.stop();
   });
 
@@ -302,7 +302,7 @@ describe('startEvaluator', () => {
     expect(performance.now() - stoppedAtMs).toBeLessThan(5_000);
     expect(received).toEqual([]);
     await start();
-    await expect.poll(() => sentOf('Down'), { timeout: 20_000 }).toEqual(['firing']);
+    await expect.poll(() => sentOf('Down')).toEqual(['firing']);
   });
 
   const WITHOUT_EFFECT = 'is not supported yet by this version of Tocsin and has no effect';

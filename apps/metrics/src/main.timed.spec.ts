@@ -88,7 +88,7 @@ describe('startMetrics', () => {
     const remedies = (name: string) =>
       expect.stringMatching(`${name}_bucket.*less accurate.*Prometheus as the datasource`);
     const reported = { value: names.map((name) => ({ result: { ruleError: remedies(name) } })) };
-    await expect.poll(() => first.queryAll(names, Date.now(), never), { timeout: 20_000 }).toMatchObject(reported);
+    await expect.poll(() => first.queryAll(names, Date.now(), never)).toMatchObject(reported);
     await first.stop();
     const { queryAll } = await start({ directory });
     expect(await queryAll(names, Date.now(), never)).toMatchObject(reported);
@@ -149,7 +149,7 @@ describe('startMetrics', () => {
     expect(await queryAll(['temperature'], startMs, never)).toMatchObject({ value: [{ isPartial: true }] });
     const result = { value: { labels: [{ job: 'room' }], values: Float64Array.of(21) } };
     await expect
-      .poll(() => queryAll(['temperature'], Date.now(), never), { timeout: 20_000 })
+      .poll(() => queryAll(['temperature'], Date.now(), never))
       .toMatchObject({ value: [{ result, isPartial: false }] });
     const page = JSON.parse(textOf(await handle(request('/api/v1/targets'), never))) as unknown;
     expect(page).toMatchObject({ data: { activeTargets: [{ scrapePool: 'room', health: 'up' }] } });
@@ -174,7 +174,7 @@ describe('startMetrics', () => {
         );
         return answer.kind === 'done' && JSON.stringify(answer.value).includes('"temperature"');
       };
-      await expect.poll(found, { timeout: 20_000 }).toBe(true);
+      await expect.poll(found).toBe(true);
     };
     await isScraped();
     const page = JSON.parse(textOf(await handle(request('/api/v1/targets'), never))) as unknown;
@@ -197,10 +197,10 @@ describe('startMetrics', () => {
     const body = Buffer.from('# TYPE queue_length gauge\n# HELP queue_length Orders that wait.\nqueue_length 7\n');
     await handle({ ...request('/metrics/job/shop'), method: 'POST', body }, never);
     const samples = () => remote.values({ __name__: 'queue_length', job: 'shop' });
-    await expect.poll(samples, { timeout: 20_000 }).toContain(7);
+    await expect.poll(samples).toContain(7);
     const description = { name: 'queue_length', type: 2, help: 'Orders that wait.', unit: '' };
     const descriptions = () => remote.requests.flatMap(({ metadata }) => metadata);
-    await expect.poll(descriptions, { timeout: 20_000 }).toContainEqual(description);
+    await expect.poll(descriptions).toContainEqual(description);
   });
 
   it('uses a new configuration, and keeps the old one if it is invalid', async () => {
@@ -231,7 +231,7 @@ describe('startMetrics', () => {
     expect(await handle(request('/federate', 'match[]=a'), never)).toMatchObject({ status: 503 });
     expect(await reload('global: {external_labels: {dc: us}}')).toBeNull();
     await expect
-      .poll(async () => textOf(await handle(request('/federate', 'match[]=a'), never)), { timeout: 20_000 })
+      .poll(async () => textOf(await handle(request('/federate', 'match[]=a'), never)))
       .toContain('a{dc="us",instance=""} 1');
   });
 
@@ -245,9 +245,7 @@ describe('startMetrics', () => {
     writeFileSync(configFile, 'global: 7');
     await (posted.mock.contexts[0] as Worker).terminate();
     await clock.advance(1_000);
-    await expect
-      .poll(async () => (await handle(request('/api/v1/query', 'query=1'), never)).status, { timeout: 20_000 })
-      .toBe(200);
+    await expect.poll(async () => (await handle(request('/api/v1/query', 'query=1'), never)).status).toBe(200);
   });
 
   it('ends its start if it has to stop', async () => {

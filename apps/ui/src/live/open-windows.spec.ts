@@ -1,4 +1,4 @@
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { OpenWindows } from './live.store';
 
 describe('OpenWindows', () => {
@@ -11,12 +11,12 @@ describe('OpenWindows', () => {
       windows.push(new OpenWindows(channel));
       windows.at(-1)!.announce(true);
     }
-    await vi.waitFor(() => expect(streaming()).toEqual([false, false, true, true, true]));
+    await expect.poll(() => streaming()).toEqual([false, false, true, true, true]);
 
     windows.pop()!.announce(false);
-    await vi.waitFor(() => expect(streaming()).toEqual([false, true, true, true]));
+    await expect.poll(() => streaming()).toEqual([false, true, true, true]);
 
     windows[0]!.announce(true);
-    await vi.waitFor(() => expect(streaming()).toEqual([true, false, true, true]));
+    await expect.poll(() => streaming()).toEqual([true, false, true, true]);
   });
 });

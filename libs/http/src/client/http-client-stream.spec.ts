@@ -21,7 +21,7 @@ afterEach(async () => {
 });
 
 async function opened(): Promise<HttpStream> {
-  const result = await client.stream('GET', peer.origin(), { timeoutMs: 1_000 });
+  const result = await client.stream('GET', peer.origin(), { timeoutMs: 60_000 });
   if (result.kind !== 'stream') throw new Error(JSON.stringify(result));
   return result;
 }

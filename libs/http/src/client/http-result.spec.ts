@@ -68,7 +68,6 @@ describe('describeNetworkError', () => {
     ['the server closed the connection', () => serverThat((socket) => socket.end())],
     ['the server closed the connection', () => serverThat((socket) => socket.resetAndDestroy())],
     ['the response is not HTTP', () => serverThat((socket) => socket.end('SSH-2.0\r\n'))],
-    ['timed out after 1 s', () => serverThat(() => undefined)],
     ['the certificate is signed by an unknown authority', () => tls.origin()],
     ['the server does not use TLS on this port', () => plain.origin().replace('http:', 'https:')],
     ['the scheme must be http or https', () => 'ftp://127.0.0.1'],
@@ -79,8 +78,12 @@ describe('describeNetworkError', () => {
     ],
   ])('says: %s', async (reason, url) => expect(await reasonFor(await url())).toBe(reason));
 
+  it('says after which time a request timed out', async () => {
+    expect(await reasonFor(await serverThat(() => undefined), { timeoutMs: 1_000 })).toBe('timed out after 1 s');
+  });
+
   it('says that a certificate is for another name', async () => {
-    expect(await reasonFor(tls.origin(), authority.caFile)).toBe('the certificate is for another name');
+    expect(await reasonFor(tls.origin(), { caFile: authority.caFile })).toBe('the certificate is for another name');
   });
 
   it.each([
@@ -93,10 +96,10 @@ describe('describeNetworkError', () => {
     ['something else', 'something else'],
   ])('says for %s: %s', (message, reason) => expect(describeNetworkError(message)).toBe(reason));
 
-  async function reasonFor(url: string, caFile = ''): Promise<string> {
+  async function reasonFor(url: string, { caFile = '', timeoutMs = 60_000 } = {}): Promise<string> {
     const config = { ...DEFAULT_HTTP_CONFIG, tls: { ...NO_TLS_CONFIG, caFile } };
     const client = new HttpClient(config, { clock: machineClock, userAgent: 'test', environment: {} });
-    const result = await client.request('GET', url, { timeoutMs: 1_000 });
+    const result = await client.request('GET', url, { timeoutMs });
     void client.close();
     return result.kind === 'error' ? result.message : `status ${result.status}`;
   }

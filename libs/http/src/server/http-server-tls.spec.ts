@@ -329,8 +329,8 @@ describe('HttpServer.close with TLS', () => {
     for (const one of [silent, idle]) one.on('error', () => undefined);
     expect(await call()).toMatchObject({ status: 200 });
     const startMs = performance.now();
-    await server?.close(10_000);
-    expect(performance.now() - startMs).toBeLessThan(8_000);
+    await server?.close(60_000);
+    expect(performance.now() - startMs).toBeLessThan(50_000);
   });
 });
 

@@ -128,11 +128,11 @@ describe('RedisConnection', () => {
     });
     const { commands } = connection;
     const blocking = connection.blocking(100);
-    await Promise.all([commands.ping(), blocking.ping()]);
+    await expect.poll(() => Promise.all([commands.ping(), blocking.ping()])).toEqual(['PONG', 'PONG']);
     hanging.signal('SIGSTOP');
     master = next;
     const waiting = blocking.blpop('list', 0.1);
-    await expect.poll(() => commands.ping().catch(() => ''), { timeout: 5_000 }).toBe('PONG');
+    await expect.poll(() => commands.ping().catch(() => '')).toBe('PONG');
     expect(await waiting).toBeNull();
     address.close();
   });
@@ -208,7 +208,7 @@ describe('RedisConnection', () => {
     const refusals = async (): Promise<number> => ((await admin.call('ACL', 'LOG')) as unknown[]).length;
     await expect.poll(refusals).toBeGreaterThan(0);
     await permit('&*');
-    await expect.poll(() => admin.publish('channel', 'x'), { timeout: 10_000 }).toBe(1);
+    await expect.poll(() => admin.publish('channel', 'x')).toBe(1);
     await expect.poll(() => received).toEqual(['x']);
     admin.disconnect();
   });

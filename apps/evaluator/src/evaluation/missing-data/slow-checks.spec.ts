@@ -56,7 +56,7 @@ async function play({ rules, metrics, checkQueryMs, untilMinute, isPaused }: Sce
     let outcome = 'still running';
     void service.evaluate(group, atMs, NEVER).then((result) => (outcome = result));
     await clock.advance(1_000);
-    await expect.poll(() => outcome, { interval: 1, timeout: 5_000 }).toBe('evaluated');
+    await expect.poll(() => outcome, { interval: 1 }).toBe('evaluated');
     for (const { labels, annotations, endsAtMs } of sender.messages.splice(0).flatMap(({ alerts }) => alerts)) {
       const name = labels['alertname']!;
       const state = [endsAtMs > atMs ? 'firing' : 'ended', annotations[NO_DATA]].filter(Boolean).join(': ');

@@ -135,7 +135,7 @@ describe('RemoteSeriesWriter', () => {
       }
     }
     for (const name of ['a_g', 'a_h', 'b_g', 'b_h']) {
-      await expect.poll(() => store.values({ __name__: name }), { timeout: 20_000 }).toEqual(seconds(30));
+      await expect.poll(() => store.values({ __name__: name })).toEqual(seconds(30));
     }
     await expect.poll(() => metric('prometheus_remote_storage_samples_total')).toBe(120);
     expect(await metric('prometheus_remote_storage_samples_failed_total')).toBe(0);
@@ -150,7 +150,7 @@ describe('RemoteSeriesWriter', () => {
     };
     const { write } = await open();
     for (const second of seconds(10)) await write([sample('a', second)]);
-    await expect.poll(() => store.values({ __name__: 'a' }), { timeout: 20_000 }).toEqual(seconds(10));
+    await expect.poll(() => store.values({ __name__: 'a' })).toEqual(seconds(10));
   });
 
   it('sends queued samples after a restart', async () => {
@@ -162,7 +162,7 @@ describe('RemoteSeriesWriter', () => {
     store.interfere = () => null;
     const after = await open();
     await after.write([sample('a', 5)]);
-    await expect.poll(() => store.values({ __name__: 'a' }), { timeout: 20_000 }).toEqual(seconds(6));
+    await expect.poll(() => store.values({ __name__: 'a' })).toEqual(seconds(6));
   });
 
   it('loses only rejected series of a request, and reports them for their rule', async () => {

@@ -22,7 +22,7 @@ afterEach(async () => {
 
 async function start(
   options: Partial<KubernetesOptions> = {},
-  limitMs = 10_000,
+  limitMs = 60_000,
   stopping?: AbortSignal,
 ): Promise<string | null> {
   const log: Log = { ...nullLog, error: (_, fields) => void errors.push(fields?.['err']) };
@@ -38,8 +38,8 @@ const rules = (): string[] =>
     ({ name, text }) => `${name.replace('PrometheusRule ', '')}: ${String(JSON.parse(text))}`,
   );
 
-const untilRules = (expected: string[]) => vi.waitFor(() => expect(rules()).toEqual(expected), 10_000);
-const untilWatching = (count = 1) => vi.waitFor(() => expect(api.watching).toBe(count), 10_000);
+const untilRules = (expected: string[]) => expect.poll(() => rules()).toEqual(expected);
+const untilWatching = (count = 1) => expect.poll(() => api.watching).toBe(count);
 const lists = (): number => api.requests.filter((url) => !url.includes('watch=1')).length;
 
 describe('KubernetesRulesClient', () => {
@@ -57,7 +57,11 @@ describe('KubernetesRulesClient', () => {
 
   it('ends its start if the process has to stop', async () => {
     api.failure = 503;
-    expect(await start({}, 3_600_000, AbortSignal.timeout(50))).toContain('503');
+    const stopping = new AbortController();
+    const started = start({}, 3_600_000, stopping.signal);
+    await expect.poll(() => errors).toContain('status 503: the server is unavailable');
+    stopping.abort();
+    expect(await started).toContain('503');
   });
 
   it('calls back after changes, also for those between the start and the call', async () => {
@@ -65,12 +69,12 @@ describe('KubernetesRulesClient', () => {
     await untilWatching();
     rules();
     api.apply('n', 'a', 1);
-    await vi.waitFor(() => expect(service['hasChanged']).toBe(true));
+    await expect.poll(() => service['hasChanged']).toBe(true);
     const seen: string[][] = [];
     service.follow(() => void seen.push(rules()));
-    await vi.waitFor(() => expect(seen).toEqual([['n/a: 1']]));
+    await expect.poll(() => seen).toEqual([['n/a: 1']]);
     api.apply('n', 'a', 2);
-    await vi.waitFor(() => expect(seen).toEqual([['n/a: 1'], ['n/a: 2']]));
+    await expect.poll(() => seen).toEqual([['n/a: 1'], ['n/a: 2']]);
   });
 
   it.each([
@@ -96,7 +100,7 @@ describe('KubernetesRulesClient', () => {
     api.apply('n', 'a', 1);
     await untilRules(['n/a: 1']);
     api.endWatches(true);
-    await vi.waitFor(() => expect(api.requests.at(-1)).toContain('resourceVersion=102'));
+    await expect.poll(() => api.requests.at(-1)).toContain('resourceVersion=102');
     expect(lists()).toBe(1);
   });
 
@@ -116,7 +120,7 @@ describe('KubernetesRulesClient', () => {
     await start();
     await untilWatching();
     api.sendError(410, 'too old resource version');
-    await vi.waitFor(() => expect(lists()).toBe(2));
+    await expect.poll(() => lists()).toBe(2);
     expect(errors).toEqual([]);
   });
 
@@ -142,11 +146,11 @@ describe('KubernetesRulesClient', () => {
     await untilWatching();
     api.failure = 503;
     api.endWatches(false);
-    await vi.waitFor(() => expect(api.requests.length).toBeGreaterThan(5));
+    await expect.poll(() => api.requests.length).toBeGreaterThan(5);
     expect([rules(), service.isCurrent]).toEqual([['n/a: 1'], false]);
     expect(errors.filter((error) => error === 'status 503: the server is unavailable')).toHaveLength(1);
     api.failure = null;
-    await vi.waitFor(() => expect(service.isCurrent).toBe(true));
+    await expect.poll(() => service.isCurrent).toBe(true);
   });
 
   it('lists again after a downtime, because etcd may have been restored', async () => {
@@ -155,7 +159,7 @@ describe('KubernetesRulesClient', () => {
     await untilWatching();
     api.failure = 503;
     api.endWatches(false);
-    await vi.waitFor(() => expect(errors).toContain('status 503: the server is unavailable'));
+    await expect.poll(() => errors).toContain('status 503: the server is unavailable');
     api.restoreEmptySnapshot();
     api.failure = null;
     await untilRules([]);

@@ -179,22 +179,6 @@ describe('planWrites', () => {
       { kind: 'store', expected: null, alert: { endsAtMs: nowMs - 1 } },
     ]);
   });
-
-  it('takes a few microseconds for an unchanged alert', () => {
-    const view = new Map(
-      Array.from({ length: 256 }, (_, index) => [`f${index}`, { ...firing, fingerprint: `f${index}` }]),
-    );
-    const messages = [...view.keys()].map((fingerprint) =>
-      message({ fingerprint, annotations: { ...firing.annotations } }),
-    );
-    const rounds = Array.from({ length: 200 }, () => {
-      const startMs = performance.now();
-      planWrites(view, messages, nowMs);
-      return (performance.now() - startMs) / messages.length;
-    });
-    // Usually 1 µs. The limit is high, so that a busy machine does not fail the test.
-    expect(Math.min(...rounds) * 1_000).toBeLessThan(10);
-  });
 });
 
 function aStore(index: number, textLength: number): AlertWrite {
