@@ -11,10 +11,12 @@ import {
 } from '../../storage/notifications/notification-record';
 import {
   applyDelivery,
+  applyFailover,
   applyFailure,
   findAlertsLeavingGroup,
   getRetryDelayMs,
   decideDeliveryStep,
+  setFailover,
 } from './record-transitions';
 
 const NOW = 500_000;
@@ -321,6 +323,38 @@ describe('applyFailure', () => {
   it('ignores a notification that was replaced meanwhile', () => {
     const record = recordWith(pendingOf(3, notifiedAlert('a')));
     expect(applyFailure(record, pendingOf(2, notifiedAlert('a')), failure, NOW, 0).next).toBe(record);
+  });
+});
+
+describe('a notifier that takes over a notification', () => {
+  const sent = pendingOf(2, notifiedAlert('a'));
+
+  it.each([
+    [2, 'rejected'],
+    [3, 'retryable'],
+  ])('sees a rejection of notification 2 in notification %i as %s', (sequence, kind) => {
+    const failover = {
+      failures: [{ notifier: 'broken', kind: 'rejected', reason: 'clientError' }],
+      timeouts: 0,
+    } as const;
+    expect(setFailover(recordWith(pendingOf(sequence)), sent, failover).pending).toMatchObject({
+      sequence,
+      failover: { failures: [{ kind }] },
+    });
+    expect(setFailover(NO_RECORD, sent, failover)).toBe(NO_RECORD);
+  });
+
+  it('gets a minute, even if the deadline is near', () => {
+    const { next } = applyFailover(recordWith(sent), sent, failure, NOW, NOW + 300_000);
+    expect(next.pending).toMatchObject({ attempts: 0, deadlineMs: NOW + 60_000 });
+  });
+
+  it.each([
+    ['sends it after the deadline in the first round', 0, 'send'],
+    ['lets it expire in a later round', 1, 'expired'],
+  ])('%s', (_, attempts, kind) => {
+    const failover = { failures: [{ ...failure, notifier: 'broken' }], timeouts: 0 };
+    expect(decideDeliveryStep(recordWith({ ...sent, attempts, failover }), to(true), NOW + 20_000).kind).toBe(kind);
   });
 });
 

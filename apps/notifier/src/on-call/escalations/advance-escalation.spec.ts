@@ -139,6 +139,53 @@ describe('advanceEscalation', () => {
     expect(next.escalation?.startMs).toBe(at(startMinute).nowMs);
   });
 
+  const together = [{ afterMs: 0, names: ['alice', 'bob'], people: ['alice', 'bob'] }];
+  const thenCarol = [...together, { afterMs: 10 * MINUTE, names: ['carol'], people: ['carol'] }];
+  const paused = { open: 'none' } as const;
+  const reassignments = [{ to: 'erin', atMs: at(3).nowMs, wasAcknowledged: true }];
+
+  it.each<[string, EscalationInput[], string[]]>([
+    ['someone who has come on call', [at(0), at(2, { steps: thenCarol })], ['bob']],
+    [
+      'a whole step for a new alert, even if one person was unreachable',
+      [
+        at(0, { steps: thenCarol }),
+        at(2, { steps: thenCarol, ...failed('bob'), countKnown: () => ({ known: 1, unknown: 1 }) }),
+      ],
+      ['alice', 'bob'],
+    ],
+    [
+      'a whole step again, even if one person was unreachable',
+      [at(0, { steps: together }), at(240, { steps: together, ...failed('bob') })],
+      ['alice', 'bob'],
+    ],
+    [
+      'again after a pause if the page was not delivered',
+      [at(0), at(0.5, { ...paused, getOutcome: () => null }), at(3)],
+      ['alice'],
+    ],
+    [
+      'from the first step after everything was acknowledged',
+      [at(0), at(1, { ...paused, acknowledgedMs: at(1).nowMs }), at(3)],
+      ['alice'],
+    ],
+    [
+      'from the first step after a reassignment during a pause',
+      [at(0), at(1, paused), at(3, { reassignments })],
+      ['erin', 'alice'],
+    ],
+    ['a running step without waiting for an assignee', [at(0), at(10, { heldUntilMs: at(14).nowMs })], ['bob']],
+    [
+      'a delayed first step immediately when the steps start again',
+      [0, 10, 20].map((minute) => at(minute, { steps: steps.slice(1), fallback: null, ...failed('bob') })),
+      ['bob'],
+    ],
+  ])('pages %s', (_, flushes, expected) => {
+    let escalation: Escalation | null = null;
+    for (const input of flushes.slice(0, -1)) ({ escalation } = advanceEscalation(escalation, input));
+    expect([...advanceEscalation(escalation, flushes.at(-1)!).pages.keys()]).toEqual(expected);
+  });
+
   it('starts again if the clock was set back', () => {
     const { escalation } = advanceEscalation(null, at(100));
     expect([...advanceEscalation(escalation, at(40)).pages]).toEqual([['alice', 'step']]);

@@ -1,0 +1,124 @@
+import { describe, expect, it } from 'vitest';
+import { anIntegration, aRoute } from '../../app/testing/a-config';
+import { aStoredAlert } from '../../app/testing/an-alert';
+import { FlushedGroup } from '../../dispatch/flush-steps/testing/flushed-group';
+import { GroupIndex, type GroupRef } from '../../dispatch/groups';
+import { IntegrationRegistry } from '../../receivers/configured.integration';
+import { buildRouteTree, type RouteSpec } from '../../routing/route';
+import { carryOverRecords, findMoves } from './carry-over';
+
+const PEOPLE = { 'alice/ntfy': {}, 'bob/ntfy': {} };
+const PHONE = { 'alice/phone': { takesOnlyPages: true, afterMs: 180_000 } } as const;
+const registry = new IntegrationRegistry(['alice', 'bob'].map((receiver) => anIntegration({ receiver, kind: 'ntfy' })));
+
+const aGroup = (contacts = {}) => new FlushedGroup({ ...PEOPLE, ...contacts }, { 0: 'alice', 10: 'bob', 20: 'alice' });
+
+function flushed(group: FlushedGroup): FlushedGroup {
+  group.flush();
+  return group;
+}
+
+describe.each(['in order', 'in reverse order'])('a group that a route edit has merged from others %s', (order) => {
+  /** Moves all alerts of `sources` into `target`, and returns it. */
+  function merge(target: FlushedGroup, ...sources: FlushedGroup[]): FlushedGroup {
+    const alertsBySource = new Map<string, Set<string>>();
+    const recordsByGroup = new Map([['new', target.load()]]);
+    for (const [index, source] of (order === 'in order' ? sources : sources.toReversed()).entries()) {
+      alertsBySource.set(`old${index}`, new Set(source.createContext().members.map(({ fingerprint }) => fingerprint)));
+      recordsByGroup.set(`old${index}`, source.load());
+    }
+    const move = { target: { id: 'new', route: { receiver: 'team' } } as GroupRef, isNewGroup: true, alertsBySource };
+    const { changes, changedEscalation } = carryOverRecords(
+      move,
+      recordsByGroup,
+      registry,
+      target.createContext().nowMs,
+    );
+    target.write(changes, changedEscalation);
+    return target;
+  }
+
+  it('continues the escalation that started first, and notifies its own receiver again', () => {
+    const slack = { 'team/slack': {} };
+    const group = merge(
+      aGroup(slack).fire('a', 'b').at(6),
+      flushed(aGroup(slack).fire('a')),
+      flushed(aGroup(slack).at(5).fire('b')),
+    );
+    expect(group.flush()).toEqual(['team/slack first notification: a, b']);
+    expect(group.at(10).flush()).toEqual(['bob/ntfy page: a, b']);
+  });
+
+  it('continues a running escalation rather than an older one that is paused', () => {
+    const paused = flushed(flushed(aGroup().fire('a')).at(1).silenceOnly('a'));
+    const group = merge(aGroup().fire('b').at(12), paused, flushed(aGroup().at(2).fire('b')));
+    expect(group.flush()).toEqual(['bob/ntfy page: b']);
+  });
+
+  it('keeps the progress of a paused escalation', () => {
+    const paused = flushed(flushed(aGroup().fire('a')).at(9).silenceOnly('a'));
+    const group = flushed(merge(aGroup().fire('a').at(12), paused));
+    expect(group.at(13).flush()).toEqual(['bob/ntfy page: a']);
+  });
+
+  it('pages someone whose only notification was still pending', () => {
+    const source = flushed(aGroup().setContact('alice/ntfy', 'hangs').fire('a'));
+    expect(merge(aGroup().fire('a').at(0.5), source).flush()).toEqual(['alice/ntfy page: a']);
+  });
+
+  it('pages for an alert whose group was never flushed', () => {
+    const group = merge(aGroup().fire('a', 'b').at(2), flushed(aGroup().fire('a')), aGroup().fire('b'));
+    expect(group.flush()).toEqual(['alice/ntfy page: b, a']);
+  });
+
+  it.each(['hangs', 'rejects'] as const)('pages for an alert whose page was not delivered (%s)', (behavior) => {
+    const undelivered = flushed(flushed(aGroup().setContact('alice/ntfy', behavior).at(2).fire('b')).at(2.1));
+    const group = merge(aGroup().fire('a', 'b').at(2.5), flushed(aGroup().fire('a')), undelivered);
+    expect(group.flush()).toContain('alice/ntfy page: b, a');
+  });
+
+  it('pages for an alert whose end may have been reported beside a firing alert', () => {
+    const source = flushed(flushed(aGroup().fire('a', 'b')).at(1).setContact('alice/ntfy', 'hangs').resolve('a'));
+    expect(merge(aGroup().fire('a', 'b').at(2), source).flush()).toEqual(['alice/ntfy page: a, b']);
+  });
+
+  it('pages for an alert that the person was last told is acknowledged', () => {
+    const source = flushed(flushed(aGroup().fire('a', 'b')).at(1).acknowledge('a'));
+    expect(merge(aGroup().fire('a', 'b').at(2), source).flush()).toEqual(['alice/ntfy page: a, b']);
+  });
+
+  it('pages for an alert whose escalation had ended', () => {
+    const quiet = { 'alice/ntfy': { ignoresAcknowledgements: true } };
+    const ended = flushed(flushed(aGroup(quiet).fire('b')).at(1).acknowledge('b'));
+    expect(merge(aGroup().fire('b').at(2), ended).flush()).toEqual(['alice/ntfy page: b']);
+    expect(merge(aGroup().fire('a', 'b').at(2), flushed(aGroup().fire('a')), ended).flush()).toEqual([
+      'alice/ntfy page: a, b',
+    ]);
+  });
+
+  it("places the call that only the later escalation still owes, counting from the person's first page", () => {
+    const called = flushed(flushed(aGroup(PHONE).fire('a')).at(3));
+    const group = merge(aGroup(PHONE).fire('a', 'b').at(6), called, flushed(aGroup(PHONE).at(5).fire('b')));
+    expect(group.flush()).toEqual(['alice/phone page: b, a']);
+  });
+
+  it("isn't set back when another notifier carries over the same groups", () => {
+    const source = flushed(aGroup().fire('a'));
+    const group = flushed(merge(aGroup().fire('a').at(10), source));
+    expect(merge(group.at(20), source).flush()).toEqual(['alice/ntfy page: a']);
+  });
+});
+
+describe('findMoves', () => {
+  const alert = aStoredAlert({ alertname: 'a' });
+  const anIndex = (route: Partial<RouteSpec>) => new GroupIndex(buildRouteTree(aRoute(route)), [alert]);
+
+  it.each<[string, Partial<RouteSpec>, object[]]>([
+    ['finds an alert whose `group_by` has changed', { groupBy: 'all' }, [[true, new Set([alert.fingerprint])]]],
+    ['leaves out an alert that stays in its group', {}, []],
+    ['leaves out an alert with a new receiver, whose people must be paged', { groupBy: 'all', receiver: 'db' }, []],
+  ])('%s', (_, edit, expected) => {
+    const moves = findMoves(anIndex({}), anIndex(edit), { get: () => alert }, () => true);
+    expect(moves.map(({ isNewGroup, alertsBySource }) => [isNewGroup, ...alertsBySource.values()])).toEqual(expected);
+  });
+});

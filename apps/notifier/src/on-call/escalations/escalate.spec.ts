@@ -1,0 +1,342 @@
+import { describe, expect, it } from 'vitest';
+import { FlushedGroup, toTimeMs } from '../../dispatch/flush-steps/testing/flushed-group';
+import { DEFAULT_LIMITS } from '../../receivers/delivery';
+
+const EARLY = { isEarly: true };
+const PEOPLE = { 'alice/ntfy': {}, 'bob/ntfy': {}, 'carol/ntfy': {}, 'dave/ntfy': {} };
+const STEPS = { 0: 'alice', 10: 'bob', 20: 'carol', 30: 'dave' };
+
+type Contacts = ConstructorParameters<typeof FlushedGroup>[0];
+
+/** Returns a group that has paged Alice for the alerts `a` and `b` at minute 0. */
+function aPagedGroup(contacts: Contacts = {}, ntfy: 'works' | 'hangs' | 'rejects' = 'works'): FlushedGroup {
+  const group = new FlushedGroup({ ...PEOPLE, ...contacts }, STEPS);
+  group.setContact('alice/ntfy', ntfy).fire('a', 'b').flush();
+  return group;
+}
+const onlyPages = (lines: string[]): string[] => lines.filter((line) => line.includes(' page: '));
+
+describe('a person who was paged', () => {
+  it('is paged for a new alert at the next regular flush', () => {
+    const group = aPagedGroup();
+    expect(group.at(1).fire('c').flush(EARLY)).toEqual([]);
+    expect(group.nextMinute).toBe(10);
+    expect(group.at(2).flush()).toEqual(['alice/ntfy page: c, a, b']);
+    expect(group.at(10).flush(EARLY)).toEqual(['bob/ntfy page: a, b, c']);
+  });
+
+  it('is paged when an alert returns whose end only one contact method has reported', () => {
+    const group = aPagedGroup({ 'alice/ntfy': { sendResolved: false }, 'alice/slack': {} });
+    group.at(1).resolve('a').flush();
+    expect(group.at(2).fire('a').flush()).toContain('alice/slack page: a, b');
+  });
+
+  it('is paged for a new alert by email if they have no other contact method', () => {
+    const group = new FlushedGroup({ 'alice/email': {} }, STEPS);
+    group.fire('a').flush();
+    expect(group.at(2).fire('b').flush()).toEqual(['alice/email page: b, a']);
+  });
+
+  it('is paged when an alert returns that resolved during a silence', () => {
+    const group = aPagedGroup();
+    group.at(1).silenceOnly('a').resolve('a').flush();
+    expect(group.at(2).silenceOnly().fire('a').flush()).toEqual(['alice/ntfy page: a, b']);
+  });
+
+  it.each(['hangs', 'rejects'] as const)(
+    'is paged when an alert returns whose update may have arrived (%s)',
+    (behavior) => {
+      const group = aPagedGroup();
+      group.at(1).setContact('alice/ntfy', behavior).resolve('a').flush();
+      expect(group.at(2).setContact('alice/ntfy', 'works').fire('a').flush()).toEqual(['alice/ntfy page: a, b']);
+    },
+  );
+
+  it.each([false, true])('is paged when one acknowledgement times out (no updates: %s)', (ignoresAcknowledgements) => {
+    const group = aPagedGroup({ 'alice/ntfy': { ignoresAcknowledgements } });
+    group
+      .at(1)
+      .acknowledge('a', { untilMs: toTimeMs(5) })
+      .flush();
+    expect(group.nextMinute).toBe(5);
+    expect(group.at(5).flush(EARLY)).toEqual(['alice/ntfy page: a, b']);
+    expect(group.at(6).flush()).toEqual([]);
+  });
+
+  it("isn't told that all alerts have resolved while one fires that was acknowledged before its page", () => {
+    const group = aPagedGroup().at(1).resolve('a').resolve('b').fire('c').acknowledge('c');
+    expect(group.flush()).toEqual(['alice/ntfy new alerts added: a resolved, b resolved, c']);
+  });
+
+  it('is paged for an alert whose silence has outlasted the other alerts', () => {
+    const group = aPagedGroup();
+    group.at(1).silenceOnly('a').resolve('b').flush();
+    expect(group.at(2).silenceOnly().flush()).toEqual(['alice/ntfy page: a']);
+  });
+
+  it('is paged for an alert from an update once the people of the other steps are unreachable', () => {
+    const group = aPagedGroup();
+    group.at(10).flush();
+    group.at(20).flush();
+    group.setContact('alice/ntfy', 'rejects');
+    expect(group.at(22).fire('c').flush()).toEqual(['bob/ntfy new alerts added: c, a, b', 'carol/ntfy page: c, a, b']);
+    expect(group.at(22.1).flush(EARLY)).toEqual(['bob/ntfy page: a, b, c']);
+  });
+
+  it('is paged when an alert returns whose end an early flush has reported to someone else', () => {
+    const group = aPagedGroup();
+    group.at(10).flush();
+    expect(group.at(12).resolve('a').reassign('b', 'bob').flush(EARLY)).toEqual(['bob/ntfy page: b, a resolved']);
+    expect(group.at(14).fire('a').flush()).toEqual(['alice/ntfy page: a, b', 'bob/ntfy page: a, b']);
+  });
+});
+
+describe('an undelivered page', () => {
+  it('goes to the next person after a minute', () => {
+    const group = aPagedGroup({}, 'hangs');
+    expect(group.nextMinute).toBe(1);
+    expect(group.at(1).flush(EARLY)).toEqual(['bob/ntfy page: a, b']);
+  });
+
+  it('goes to the next person even if an email was accepted', () => {
+    expect(aPagedGroup({ 'alice/email': {} }, 'rejects').at(0.1).flush(EARLY)).toEqual(['bob/ntfy page: a, b']);
+  });
+
+  it('goes to the next person even if the clock was set back after the notifier started', () => {
+    expect(
+      aPagedGroup({}, 'hangs')
+        .at(1)
+        .flush({ startedAtMs: toTimeMs(500) }),
+    ).toEqual(['bob/ntfy page: a, b']);
+  });
+
+  it("waits for Tocsin's own limit, but not for a pause that the receiver has asked for", () => {
+    const group = aPagedGroup({ 'alice/ntfy': { limits: { ...DEFAULT_LIMITS, maxInFlight: 1 } } }, 'hangs');
+    expect(group.at(2).fire('c').flush()).toEqual([]);
+    expect(group.at(3).flush({ isPausedByReceiver: () => true })).toEqual(['bob/ntfy page: a, b, c']);
+  });
+
+  it("goes to the group's receiver if no one else is left", () => {
+    const group = new FlushedGroup({ 'team/slack': {}, 'alice/ntfy': {} }, { 0: 'alice' });
+    group.setContact('alice/ntfy', 'rejects').fire('a').flush();
+    expect(group.at(0.1).flush(EARLY)).toEqual(['team/slack page: a']);
+  });
+
+  it("doesn't count as delivered because of a page from before the clock was set back", () => {
+    const group = aPagedGroup();
+    group.at(-0.05).setContact('alice/ntfy', 'rejects').fire('c').flush();
+    expect(group.at(-0.04).flush()).toEqual(['bob/ntfy page: a, b, c']);
+  });
+
+  it('is sent again if its notification was lost', () => {
+    const group = aPagedGroup({}, 'hangs').losePending().setContact('alice/ntfy', 'works');
+    expect(group.at(0.5).flush(EARLY)).toEqual(['alice/ntfy page: a, b']);
+  });
+
+  it('includes an alert that has taken the place of another', () => {
+    const group = aPagedGroup({}, 'hangs').setContact('alice/ntfy', 'works');
+    expect(group.at(0.5).resolve('a').fire('c').flush()).toEqual(['alice/ntfy page: b, c']);
+  });
+});
+
+describe('a phone with `after: 3m`', () => {
+  const phone = { 'alice/phone': { takesOnlyPages: true, afterMs: 180_000 } } as const;
+
+  it('rings once after its delay', () => {
+    const group = aPagedGroup(phone);
+    expect(group.at(1).flush()).toEqual([]);
+    expect(group.nextMinute).toBe(3);
+    expect(group.at(3).flush(EARLY)).toEqual(['alice/phone page: a, b']);
+    expect(group.at(4).flush()).toEqual([]);
+  });
+
+  it.each([
+    ['rejects', 0.1],
+    ['hangs', 0.5],
+  ] as const)('rings early if the other contact method %s', (behavior, minute) => {
+    expect(aPagedGroup(phone, behavior).at(minute).flush(EARLY)).toEqual(['alice/phone page: a, b']);
+  });
+
+  it("rings immediately if the person's only other contact method is email", () => {
+    const group = new FlushedGroup({ 'alice/email': {}, 'bob/ntfy': {}, ...phone }, STEPS);
+    expect(group.fire('a').flush()).toContain('alice/phone page: a');
+  });
+
+  it('rings for the next step if its call has failed just before', () => {
+    const group = new FlushedGroup({ ...PEOPLE, ...phone }, { 0: 'alice', 3.5: 'alice' });
+    group.setContact('alice/phone', 'rejects').fire('a').flush();
+    group.at(3).flush();
+    expect(group.at(3.2).setContact('alice/phone', 'works').flush()).toEqual([]);
+    expect(group.at(3.5).flush()).toContain('alice/phone page: a');
+  });
+
+  it('rings although a call failed before the clock was set back', () => {
+    const group = aPagedGroup(phone);
+    group.at(3).setContact('alice/phone', 'rejects').flush();
+    group.at(-60).setContact('alice/phone', 'works').flush();
+    expect(group.at(-57).flush()).toContain('alice/phone page: a, b');
+  });
+
+  it("doesn't let an early call count for a step that follows its delay", () => {
+    const group = new FlushedGroup({ ...PEOPLE, ...phone }, { 0: 'alice', 3.5: 'alice' });
+    group.setContact('alice/ntfy', 'rejects').fire('a').flush();
+    group.at(0.1).flush();
+    expect(group.at(3.5).flush()).toEqual(['alice/phone page: a']);
+  });
+
+  it('rings although its person has had only an update about a later alert', () => {
+    const group = new FlushedGroup({ ...PEOPLE, ...phone }, { 0: 'bob', 1: 'alice', 2: 'carol', 30: 'dave' }).fire('a');
+    for (const minute of [0, 1, 2]) group.at(minute).flush();
+    group.at(3).fire('b').flush();
+    expect(group.at(4).flush()).toEqual(['alice/phone page: a, b']);
+  });
+
+  it('counts its delay from the first page', () => {
+    const group = aPagedGroup(phone);
+    group.at(1).fire('c').flush();
+    group.at(2).fire('d').flush();
+    expect(group.at(3).flush(EARLY)).toEqual(['alice/phone page: a, b, c, d']);
+  });
+
+  it('keeps a call that is waiting to be placed', () => {
+    const group = aPagedGroup(phone);
+    group.at(3).setContact('alice/phone', 'hangs').flush();
+    expect(group.at(4).setContact('alice/phone', 'works').flush()).toEqual(['alice/phone page: a, b']);
+  });
+
+  it.each(['works', 'hangs', 'rejects'] as const)('rings for a new alert just after a call (%s)', (behavior) => {
+    const group = aPagedGroup(phone);
+    group.at(3).setContact('alice/phone', behavior).flush();
+    const sent = group.at(3.5).setContact('alice/phone', 'works').fire('c').flush();
+    expect(sent).toContainEqual(expect.stringMatching(/^alice\/phone page: .*c/));
+  });
+
+  it('rings for an acknowledgement that times out just after a call', () => {
+    const group = aPagedGroup(phone);
+    group
+      .at(3)
+      .acknowledge('a', { untilMs: toTimeMs(3.5) })
+      .flush();
+    expect(group.at(3.5).flush()).toContain('alice/phone page: a, b');
+  });
+
+  it.each([
+    ['lets a call count for a step that follows within a minute', 3.5, ['alice/ntfy page: a']],
+    ['rings again for a later step', 4, ['alice/ntfy page: a', 'alice/phone page: a']],
+  ])('%s', (_, minute, expected) => {
+    const group = new FlushedGroup({ ...PEOPLE, ...phone }, { 0: 'alice', [minute]: 'alice' });
+    group.fire('a').flush();
+    group.at(3).flush();
+    expect(group.at(minute).flush()).toEqual(expected);
+  });
+
+  it('rings after the clock was set back, although it has delivered a page with a later time', () => {
+    const group = new FlushedGroup({ ...PEOPLE, ...phone }, STEPS);
+    group.at(2).fire('a').flush();
+    group.at(5).flush();
+    expect(group.at(0).flush()).toEqual(['alice/ntfy page: a']);
+    expect(group.at(3).flush()).toContain('alice/phone page: a');
+  });
+});
+
+describe('a phone without `after`', () => {
+  it('rings if its call was lost after another contact method delivered the page', () => {
+    const group = new FlushedGroup({ ...PEOPLE, 'alice/phone': { takesOnlyPages: true } }, STEPS);
+    group.setContact('alice/phone', 'hangs').fire('a').flush();
+    expect(group.at(4).losePending().setContact('alice/phone', 'works').flush()).toEqual(['alice/phone page: a']);
+  });
+});
+
+describe('acknowledged alerts that are reassigned', () => {
+  function reassignAtMinute2(to: string, contacts: Contacts = {}): FlushedGroup {
+    const group = aPagedGroup({ 'erin/ntfy': {}, ...contacts });
+    group.at(1).acknowledge('a').acknowledge('b').flush();
+    return group.at(2).reassign('a', to).reassign('b', to);
+  }
+
+  it('page the assignee, and start the steps five minutes later', () => {
+    const group = reassignAtMinute2('erin');
+    expect(onlyPages(group.flush(EARLY))).toEqual(['erin/ntfy page: a, b']);
+    expect(group.at(3).flush()).toEqual([]);
+    expect(group.nextMinute).toBe(7);
+    expect(group.at(7).flush(EARLY)).toEqual(['alice/ntfy page: a, b']);
+  });
+
+  it.each([
+    ['rejects', 2.1],
+    ['hangs', 3],
+  ] as const)("start the steps early if the assignee's contact method %s", (behavior, minute) => {
+    const group = reassignAtMinute2('erin');
+    group.setContact('erin/ntfy', behavior).flush();
+    expect(group.at(minute).flush(EARLY)).toEqual(['alice/ntfy page: a, b']);
+  });
+
+  it('start the steps immediately if the assignee has no contact method', () => {
+    expect(reassignAtMinute2('frank').flush(EARLY)).toEqual(['alice/ntfy page: a, b']);
+  });
+
+  it("don't hold back a new alert", () => {
+    expect(reassignAtMinute2('erin').fire('c').flush()).toContain('alice/ntfy page: c, a, b');
+  });
+
+  it.each(['works', 'hangs'] as const)(
+    "don't hold back one that a silence kept out of the assignee's page (%s)",
+    (behavior) => {
+      const group = reassignAtMinute2('erin');
+      group.setContact('erin/ntfy', behavior).silenceOnly('b').flush();
+      expect(group.at(2.5).silenceOnly().flush()).toContain('alice/ntfy page: b, a');
+    },
+  );
+
+  it.each(['a', 'b'])('page the assignee again when %s is reassigned again', (name) => {
+    const group = reassignAtMinute2('erin');
+    group.flush();
+    expect(group.at(4).reassign(name, 'erin').flush(EARLY)).toEqual(['erin/ntfy page: a, b']);
+  });
+
+  it('start the steps when the first of two assignees runs out of time', () => {
+    const group = reassignAtMinute2('erin');
+    group.flush();
+    group.at(4).reassign('b', 'dave').flush();
+    expect(group.at(7).flush(EARLY)).toEqual(['alice/ntfy page: a, b']);
+  });
+
+  it('page for the first step after five minutes, even while the steps run for other alerts', () => {
+    const group = aPagedGroup({ 'erin/ntfy': {} });
+    group.at(1).acknowledge('a').flush();
+    expect(onlyPages(group.at(2).reassign('a', 'erin').flush())).toEqual(['erin/ntfy page: a, b']);
+    expect(group.at(7).flush(EARLY)).toEqual(['alice/ntfy page: a, b']);
+  });
+
+  it("ring the assignee's delayed phone", () => {
+    const group = reassignAtMinute2('erin', { 'erin/phone': { takesOnlyPages: true, afterMs: 180_000 } });
+    group.flush();
+    expect(group.at(5).flush(EARLY)).toEqual(['erin/phone page: a, b']);
+  });
+
+  it('ask for a flush at the time of a reassignment by a notifier whose clock is ahead', () => {
+    const group = reassignAtMinute2('erin');
+    group.at(1.95).flush(EARLY);
+    expect(group.nextMinute).toBe(2);
+  });
+});
+
+describe('an escalation', () => {
+  it('reaches the next step of an alert that also fired briefly between two flushes', () => {
+    const group = aPagedGroup();
+    group.at(9).resolve('a').resolve('b').flush();
+    group.at(19).fire('a').at(20).resolve('a').flush();
+    group.at(30).fire('a').flush();
+    expect(group.at(31).flush()).toEqual(['bob/ntfy page: a']);
+  });
+
+  it('starts as soon as the acknowledgement of an alert that no one was notified of times out', () => {
+    const group = new FlushedGroup(PEOPLE, STEPS).fire('a').acknowledge('a', { untilMs: toTimeMs(5) });
+    expect(group.at(5).flush(EARLY)).toEqual(['alice/ntfy page: a']);
+  });
+
+  it("leaves the group's receiver its notification of a new alert if no one is reachable", () => {
+    const group = new FlushedGroup({ 'team/slack': {} }, STEPS);
+    expect(group.fire('a').flush()).toEqual(['team/slack first notification: a']);
+  });
+});
