@@ -1,11 +1,12 @@
 import { runToCompletion } from '@tocsin/common/time/slices';
+import { NO_DATA } from '@tocsin/labels/alert';
 import type { Labels } from '@tocsin/labels/label-set';
 import { describe, expect, it } from 'vitest';
 import { vector as result } from '../datasource/fake-datasource';
 import { NO_QUERY_RESULTS } from '../rules/expansion';
 import { aRule } from '../testing/a-rule-group';
 import { advanceRule as advanceInSlices, skipEvaluationGap } from './advance-rule';
-import { NO_ALERTS, type RuleAlerts } from './alert-state';
+import { getSampleLabels, NO_ALERTS, type RuleAlerts } from './alert-state';
 
 const advanceRule = (...args: Parameters<typeof advanceInSlices>) => runToCompletion(advanceInSlices(...args));
 
@@ -141,7 +142,7 @@ describe('advanceRule', () => {
   });
 
   it('gives a series another alert when the value in its labels changes', () => {
-    const rule = aRule({ labels: { host: '{{ $value }}' } });
+    const rule = aRule({ labels: { host: '{{ $value }}', team: 'db' } });
     const first = advanceRule(rule, NO_ALERTS, result({ labels: { job: 'x' }, value: 1 }), at(0));
     const second = advanceRule(rule, first.state, result({ labels: { job: 'x' }, value: 2 }), at(60_000));
     expect(decodeAlerts(second.state)).toEqual(['2 firing', '1 resolved']);
@@ -154,8 +155,25 @@ describe('advanceRule', () => {
     expect(advanceRule(rule, state, twins, at(60_000))).toMatchObject({
       state,
       isChanged: false,
+      isRejected: true,
       error: 'vector contains metrics with the same labelset after applying alert labels',
     });
+  });
+
+  it("marks an alert that has timed out with no data, so that it isn't reported as resolved", () => {
+    const { state } = advanceRule(aRule(), NO_ALERTS, result({ host: 'a' }), at(0));
+    const verdicts = new Map(state.keys().map((key) => [key, { kind: 'expired', text: 'target is down' }] as const));
+    const [alert] = advanceRule(aRule(), state, result(), { ...at(60_000), verdicts }).state.values();
+    expect(alert).toMatchObject({ state: { phase: 'resolved' }, annotations: { [NO_DATA]: 'target is down' } });
+  });
+
+  it('continues with alerts that were loaded after a restart, and drops a pending one without a result', () => {
+    const rule = aRule({ forMs: 60_000 });
+    const { state } = advanceRule(rule, NO_ALERTS, result({ host: 'a' }, { host: 'b' }), at(0));
+    const loaded = new Map(state.entries().map(([key, alert]) => [key, { ...alert, annotationSource: null }] as const));
+    const next = advanceRule(rule, loaded, result({ host: 'a' }), at(60_000));
+    expect(decodeAlerts(next.state)).toEqual(['a firing']);
+    expect(next).toMatchObject({ isRejected: false, isOverLimit: false, isOverBudget: false });
   });
 
   it('keeps alerts that are missing in an incomplete result', () => {
@@ -177,6 +195,38 @@ describe('advanceRule', () => {
     expect(back.error).toBeNull();
     expect(decodeAlerts(back.state)).toEqual(['b firing', 'c firing', 'a resolved']);
   });
+
+  describe.each([
+    ['above the limit', { limit: 1 }],
+    ['without memory for new alerts', { reserve: () => false }],
+  ])('%s', (_, restriction) => {
+    it('lets a pending alert fire, and saves that', () => {
+      const rule = aRule({ forMs: 60_000 });
+      const { state } = advanceRule(rule, NO_ALERTS, result({ host: 'a' }), at(0));
+      const next = advanceRule(rule, state, result({ host: 'a' }, { host: 'b' }), { ...at(60_000), ...restriction });
+      expect(decodeAlerts(next.state)).toEqual(['a firing']);
+      expect(next).toMatchObject({ isChanged: true, error: expect.any(String) });
+    });
+
+    it("doesn't resolve an alert whose successor is rejected", () => {
+      const rule = aRule({ labels: { size: '{{ $value }}' } });
+      const { state } = advanceRule(rule, NO_ALERTS, result({ labels: { host: 'a' }, value: 1 }), at(0));
+      const grown = result({ labels: { host: 'a' }, value: 2 }, { host: 'b' });
+      expect(decodeAlerts(advanceRule(rule, state, grown, { ...at(60_000), ...restriction }).state)).toEqual([
+        'a firing',
+      ]);
+    });
+  });
+
+  it.each([undefined, (bytes: number) => bytes < 10_000_000])(
+    'admits a surge that fits, even if its first alert is large (%#)',
+    (reserve) => {
+      const hosts = Array.from({ length: 1_001 }, (_, index) => ({
+        host: index === 0 ? 'x'.repeat(100_000) : `${index}`,
+      }));
+      expect(advanceRule(aRule(), NO_ALERTS, result(...hosts), { ...at(0), reserve }).state.size).toBe(1_001);
+    },
+  );
 
   it('does not reactivate a resolved alert above the limit', () => {
     const rule = aRule();
@@ -205,6 +255,24 @@ describe('advanceRule', () => {
     const first = advanceRule(rule, NO_ALERTS, result({ host: 'a' }), at(0, 1));
     const second = advanceRule(rule, first.state, result({ host: 'b' }), at(60_000, 1));
     expect([second.error, ...decodeAlerts(second.state)]).toEqual([null, 'b firing', 'a resolved']);
+  });
+});
+
+describe('getSampleLabels', () => {
+  const rule = aRule({ labels: { job: 'mine' } });
+  const [alert] = advanceRule(
+    rule,
+    NO_ALERTS,
+    result({ __name__: 'up', host: 'a', job: 'node' }),
+    at(0),
+  ).state.values();
+
+  it("returns the labels with which a missing-data check finds the alert's series", () => {
+    expect(getSampleLabels(rule, alert!)).toEqual({ host: 'a', job: 'node' });
+  });
+
+  it("leaves out the rule's labels after a restart", () => {
+    expect(getSampleLabels(rule, { ...alert!, annotationSource: null })).toEqual({ host: 'a' });
   });
 });
 
