@@ -10,7 +10,7 @@ const started = new Started();
 afterAll(() => started.stopAll());
 
 /** Debian's Prometheus is 2.42. What came later (`now`, `toDuration`, `urlQueryEscape`, …) is tested in
- *  rule-template.spec.ts. */
+ *  rule-template.slow.spec.ts. */
 const TEMPLATES: readonly string[] = [
   'plain text }}',
   '{{ $value }} {{ .Value }} {{ $value | printf "%.3f" }} {{ printf "%T" $value }}',
