@@ -44,6 +44,8 @@ describe('the built program with --web.enable-mcp', () => {
     await client.connect(new StreamableHTTPClientTransport(new URL(url)));
     const result = await client.callTool({ name: 'list_alerts', arguments: { filter: ['team="db"'] } });
     await client.close();
-    expect(result.content).toEqual([{ type: 'text', text: '{"total":0,"byName":{},"alerts":[]}' }]);
+    expect(result.content).toEqual([
+      { type: 'text', text: '{"total":0,"bySeverity":{},"byState":{},"byName":{},"alerts":[]}' },
+    ]);
   });
 });
