@@ -139,7 +139,7 @@ export function hashExpression(rule: Rule): string {
 /** Counts, per job, the alerts that keep firing because the whole job sends no data. Undefined if there are none. */
 export function countKeptAlerts(alerts: RuleAlerts, verdicts: Verdicts): readonly KeptAlerts[] | undefined {
   const jobs = [...verdicts].flatMap(([key, verdict]) => {
-    return verdict.kind === 'doubt' && alerts.get(key)?.state.phase === 'firing' ? (verdict.silentJob ?? []) : [];
+    return verdict.kind === 'no-data' && alerts.get(key)?.state.phase === 'firing' ? (verdict.silentJob ?? []) : [];
   });
   if (jobs.length === 0) return undefined;
   jobs.sort(ascending('sinceMs'));

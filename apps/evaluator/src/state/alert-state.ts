@@ -28,8 +28,8 @@ export interface Pending {
   readonly phase: 'pending';
   /** When the alert was first seen, plus the time without evaluations or data since then. */
   readonly activeAtMs: number;
-  /** Set while the alert has no data. The name is part of the stored format. */
-  readonly doubt?: NoDataState | undefined;
+  /** Set while the alert has no data. */
+  readonly noData?: NoDataState | undefined;
 }
 
 export interface Firing {
@@ -41,8 +41,8 @@ export interface Firing {
   readonly keepFiringSinceMs: number | null;
   /** Why the alert will resolve, while `keep_firing_for` keeps it firing. */
   readonly resolution?: Resolution | undefined;
-  /** Set while the alert has no data. The name is part of the stored format. */
-  readonly doubt?: NoDataState | undefined;
+  /** Set while the alert has no data. */
+  readonly noData?: NoDataState | undefined;
 }
 
 /**
@@ -70,8 +70,8 @@ export type Verdict =
    * is set if the alert's whole job sends no data. `isBeingChecked` is set if the check has no result yet.
    */
   | {
-      readonly kind: 'doubt';
-      readonly doubt: NoDataState;
+      readonly kind: 'no-data';
+      readonly noData: NoDataState;
       readonly text: string | null;
       readonly silentJob?: SilentJob;
       readonly isBeingChecked?: true;

@@ -44,9 +44,9 @@ function rewindNoDataState(
   byMs: number,
   back: (ms: number) => number,
 ): TrackedAlert['state'] {
-  if (state.phase === 'resolved' || state.doubt === undefined) return state;
-  const { seenMs, sinceMs, backSinceMs } = state.doubt;
+  if (state.phase === 'resolved' || state.noData === undefined) return state;
+  const { seenMs, sinceMs, backSinceMs } = state.noData;
   // Like `activeAtMs`, `sinceMs` moved when the clock jumped ahead.
   const times = { seenMs: back(seenMs), sinceMs: sinceMs - byMs, backSinceMs: backSinceMs && back(backSinceMs) };
-  return { ...state, doubt: { ...state.doubt, ...times } };
+  return { ...state, noData: { ...state.noData, ...times } };
 }

@@ -26,7 +26,7 @@ function group(minute: number, state: State | null): GroupState {
   return { evaluationTimeMs, summary, alerts, series: new Map() };
 }
 
-const DOUBT = { seenMs: 0, sinceMs: 21 * MINUTE, backSinceMs: null, endingTargets: 0 };
+const NO_DATA_STATE = { seenMs: 0, sinceMs: 21 * MINUTE, backSinceMs: null, endingTargets: 0 };
 const CONTEXT = { outageModeFromMs: 12 * MINUTE, forOutageToleranceMs: 60 * MINUTE };
 const stateIn = ({ alerts }: GroupState) => alerts.get('rule')?.get('alert')?.state ?? null;
 
@@ -43,7 +43,13 @@ describe('mergeStates', () => {
     ['keeps an alert firing that a new evaluator found pending', firing(13), 21, pending(21), firing(13)],
     ['keeps "keep_firing_for" then', firing(5, 18), 21, firing(5, 21), firing(5, 18)],
     ['does not start it after its end', resolved(5, 18), 21, firing(5, 21), resolved(5, 18)],
-    ['does not doubt what has ended', resolved(5, 18), 21, { ...firing(5), doubt: DOUBT } as State, resolved(5, 18)],
+    [
+      'does not revive a resolved alert that has no data',
+      resolved(5, 18),
+      21,
+      { ...firing(5), noData: NO_DATA_STATE } as State,
+      resolved(5, 18),
+    ],
     ['believes an evaluator that saw the alert end later', firing(5), 40, pending(35), pending(35)],
   ])('%s', (_, own, storedMinute, stored, expected) => {
     expect(stateIn(mergeStates(group(20, own), group(storedMinute, stored), CONTEXT))).toEqual(expected);

@@ -91,7 +91,7 @@ function mergeAlert(earlier: SideAlert, later: SideAlert): TrackedAlert {
     return a.phase !== 'resolved' && a.activeAtMs > b.resolvedAtMs ? earlier.alert : later.alert;
   // The earlier state has resolved the alert. Treat it as active only if the later state has seen it in a query result.
   if (a.phase === 'resolved') {
-    const hasResult = b.doubt === undefined && (b.phase === 'pending' || b.keepFiringSinceMs === null);
+    const hasResult = b.noData === undefined && (b.phase === 'pending' || b.keepFiringSinceMs === null);
     return hasResult || b.activeAtMs > a.resolvedAtMs ? later.alert : earlier.alert;
   }
   // The alert resolved and started again after the earlier state.

@@ -110,8 +110,8 @@ export class ChangeReplay {
 
     // A rule that fires has proven its series, although some selectors, such as those in `unless`, may match nothing.
     const hasFired = (rules.after.length > 0 ? after : before).episodes.length > 0;
-    const doubt = isChanged && !hasFired ? findDoubt(rules, series) : null;
-    if (doubt !== null) return { name, reason: doubt, hasFailed: false };
+    const reason = isChanged && !hasFired ? explainInconclusive(rules, series) : null;
+    if (reason !== null) return { name, reason, hasFailed: false };
     const intervalMs = Math.max(...listVersions([rules]).map(({ group }) => group.intervalMs));
     return { rules, before: before.episodes, after: after.episodes, firstEvaluationsEndMs: startMs + intervalMs };
   }
@@ -147,7 +147,7 @@ function listVersions(rules: readonly NamedAlertingRules[]): GroupedRule[] {
 }
 
 /** Returns why it proves nothing that these rules never fire, or null if they are known to have data. */
-function findDoubt(rules: NamedAlertingRules, series: RuleSeries): string | null {
+function explainInconclusive(rules: NamedAlertingRules, series: RuleSeries): string | null {
   const missing = series.find(({ first }) => first.ok && first.atMs === Infinity);
   if (missing !== undefined) return `the datasource has no series for ${missing.selector}`;
   const isPromql = rules.after.every(({ rule }) => rule.reads !== null);

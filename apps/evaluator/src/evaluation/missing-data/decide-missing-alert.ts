@@ -33,7 +33,7 @@ export interface SilentTarget {
 export interface MissingAlert {
   /** The labels that came from the query result, without those that the rule adds. */
   readonly labels: Labels;
-  readonly doubt: NoDataState;
+  readonly noData: NoDataState;
   readonly isPending: boolean;
   /** Whether the rule has a pending alert, such as from another HA replica, with the same labels after relabeling. */
   readonly hasPendingReplica: boolean;
@@ -92,24 +92,25 @@ export function decideMissingAlert(
   const { atMs, refillMs } = context;
   const { silent, value } = evidence;
   const endingTargets = countIf(silent, isSeriesGone);
-  const doubt = changed(alert.doubt, endingTargets, null);
+  const noData = changed(alert.noData, endingTargets, null);
 
   if (evidence.isLost && !context.isRuleChanged) {
     const job = alert.labels['job'] ?? '';
-    return withoutSamples([{ why: 'silent', job, instance: '', hasHealthyJob: false }], doubt, context);
+    return withoutSamples([{ why: 'silent', job, instance: '', hasHealthyJob: false }], noData, context);
   }
   const holding = evidence.endsAnyway ? [] : listHoldingTargets(alert, silent, atMs);
   const unavailable = holding.filter((target) => !isSeriesGone(target));
-  if (unavailable.length > 0) return withoutSamples(unavailable, doubt, context);
-  if (holding.length > 0 || (alert.hasPendingReplica && !alert.isPending)) return { kind: 'doubt', doubt, text: null };
-  if (evidence.reappearsWhenRecomputed) return holdWithoutData('its data arrives or is recorded late', doubt, context);
+  if (unavailable.length > 0) return withoutSamples(unavailable, noData, context);
+  if (holding.length > 0 || (alert.hasPendingReplica && !alert.isPending))
+    return { kind: 'no-data', noData, text: null };
+  if (evidence.reappearsWhenRecomputed) return holdWithoutData('its data arrives or is recorded late', noData, context);
 
-  const backSinceMs = alert.doubt.backSinceMs ?? atMs;
+  const backSinceMs = alert.noData.backSinceMs ?? atMs;
   // The wait is limited, because a series may get fewer samples from now on. But a large gap can also mean that its
   // source has stopped again, which shows only once the range is empty.
   const waitMs = evidence.gap === 'large' ? 2 * refillMs : refillMs;
   if (evidence.gap !== null && atMs - backSinceMs < waitMs) {
-    const refilling = changed(alert.doubt, endingTargets, backSinceMs);
+    const refilling = changed(alert.noData, endingTargets, backSinceMs);
     return holdWithoutData('its data is back, but not yet complete', refilling, context);
   }
   return { kind: 'over', resolution: toResolution(silent, value, context) };
@@ -123,9 +124,9 @@ export function decideMissingAlert(
  * write can deliver `up` before the other series of the same scrape.
  */
 export function listHoldingTargets(alert: MissingAlert, silent: readonly SilentTarget[], atMs: number): SilentTarget[] {
-  const { doubt, isPending } = alert;
-  const isConfirmed = isPending || countIf(silent, isSeriesGone) <= doubt.endingTargets;
-  const followsOutage = doubt.sinceMs - doubt.seenMs > OUTAGE_MS && atMs - doubt.sinceMs < USUAL_DELAY_MS;
+  const { noData, isPending } = alert;
+  const isConfirmed = isPending || countIf(silent, isSeriesGone) <= noData.endingTargets;
+  const followsOutage = noData.sinceMs - noData.seenMs > OUTAGE_MS && atMs - noData.sinceMs < USUAL_DELAY_MS;
   return silent.filter(({ why }) => {
     if (why === 'target-removed') return false;
     if (why === 'series-gone') return !isConfirmed;
@@ -151,22 +152,22 @@ type GraceContext = Pick<MissingAlertDecisionContext, 'atMs' | 'graceMs'>;
  * Decides that an alert with no data stays active, or that it times out if the grace period is over. `text` is the
  * reason to show to users, or null to show none.
  */
-export function holdWithoutData(text: string | null, doubt: NoDataState, { atMs, graceMs }: GraceContext): Verdict {
+export function holdWithoutData(text: string | null, noData: NoDataState, { atMs, graceMs }: GraceContext): Verdict {
   // Show no reason in the first evaluation without data, because a single failed scrape isn't worth mentioning.
-  if (atMs <= doubt.sinceMs) return { kind: 'doubt', doubt, text: null };
-  return atMs - doubt.sinceMs < graceMs ? { kind: 'doubt', doubt, text } : toTimedOutVerdict(graceMs);
+  if (atMs <= noData.sinceMs) return { kind: 'no-data', noData, text: null };
+  return atMs - noData.sinceMs < graceMs ? { kind: 'no-data', noData, text } : toTimedOutVerdict(graceMs);
 }
 
 /**
  * Keeps an alert active while its missing-data check is still running, up to the grace period. If the previous decision
  * (`last`) gave a reason for the missing data, the alert keeps that reason.
  */
-export function holdUntilChecked(doubt: NoDataState, last: Verdict | undefined, context: GraceContext): Verdict {
-  const isOverdue = context.atMs - doubt.sinceMs >= USUAL_DELAY_MS;
-  const verdict = holdWithoutData(isOverdue ? 'its data has not been checked yet' : null, doubt, context);
-  const hasReason = last?.kind === 'doubt' && last.text !== null;
-  if (verdict.kind !== 'doubt') return verdict;
-  return { ...(hasReason ? last : verdict), doubt, isBeingChecked: true };
+export function holdUntilChecked(noData: NoDataState, last: Verdict | undefined, context: GraceContext): Verdict {
+  const isOverdue = context.atMs - noData.sinceMs >= USUAL_DELAY_MS;
+  const verdict = holdWithoutData(isOverdue ? 'its data has not been checked yet' : null, noData, context);
+  const hasReason = last?.kind === 'no-data' && last.text !== null;
+  if (verdict.kind !== 'no-data') return verdict;
+  return { ...(hasReason ? last : verdict), noData, isBeingChecked: true };
 }
 
 /** Returns the decision that an alert has timed out, because it had no data for the whole grace period. */
@@ -178,17 +179,17 @@ export function toTimedOutVerdict(graceMs: number): Verdict {
 
 function withoutSamples(
   targets: readonly SilentTarget[],
-  doubt: NoDataState,
+  noData: NoDataState,
   context: MissingAlertDecisionContext,
 ): Verdict {
-  const isEarly = context.atMs - doubt.sinceMs < Math.min(USUAL_DELAY_MS, context.graceMs);
+  const isEarly = context.atMs - noData.sinceMs < Math.min(USUAL_DELAY_MS, context.graceMs);
   const mentioned = targets.filter(({ why }) => why !== 'late' || !isEarly);
   const [first] = mentioned.sort((a, b) => (a.job + a.instance < b.job + b.instance ? -1 : 1));
-  if (first === undefined) return { kind: 'doubt', doubt, text: null };
-  const sinceMs = first.lastMs ?? doubt.seenMs;
-  const verdict = holdWithoutData(reasonText(first, mentioned.length - 1, sinceMs, context.atMs), doubt, context);
+  if (first === undefined) return { kind: 'no-data', noData, text: null };
+  const sinceMs = first.lastMs ?? noData.seenMs;
+  const verdict = holdWithoutData(reasonText(first, mentioned.length - 1, sinceMs, context.atMs), noData, context);
   const isJobSilent = !first.hasHealthyJob || first.why === 'silent' || first.why === 'late';
-  if (verdict.kind !== 'doubt' || verdict.text === null || !isJobSilent) return verdict;
+  if (verdict.kind !== 'no-data' || verdict.text === null || !isJobSilent) return verdict;
   return { ...verdict, silentJob: { job: first.job, sinceMs } };
 }
 
@@ -226,7 +227,7 @@ function toResolution(
 }
 
 /** Updates the state. Returns the same object if nothing has changed, which avoids a write. */
-function changed(doubt: NoDataState, endingTargets: number, backSinceMs: number | null): NoDataState {
-  const isSame = doubt.endingTargets === endingTargets && doubt.backSinceMs === backSinceMs;
-  return isSame ? doubt : { ...doubt, endingTargets, backSinceMs };
+function changed(noData: NoDataState, endingTargets: number, backSinceMs: number | null): NoDataState {
+  const isSame = noData.endingTargets === endingTargets && noData.backSinceMs === backSinceMs;
+  return isSame ? noData : { ...noData, endingTargets, backSinceMs };
 }
