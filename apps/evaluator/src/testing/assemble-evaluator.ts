@@ -14,7 +14,6 @@ import { NO_REMOVED_JOBS, type RemovedJobs } from '../evaluation/missing-data/re
 import { RemovedRulesService } from '../evaluation/removed-rules.service';
 import { ResendAlertsService } from '../evaluation/resend-alerts.service';
 import { RestoreAlertsService } from '../evaluation/restore-alerts.service';
-import { RunRulesService } from '../evaluation/run-rules.service';
 import { SystemDatasource } from '../evaluation/system-alerts/system-datasource.client';
 import { SystemRuleEvaluator } from '../evaluation/system-alerts/system-rule-evaluator.service';
 import type { SeriesDestination } from '../recording/series-writer';
@@ -57,16 +56,17 @@ export function assembleEvaluator(setup: EvaluatorSetup): GroupEvaluator {
     setup.outage ?? NO_OUTAGE,
     clock,
   );
-  const rules = new RunRulesService(
+  return new EvaluateGroupService(
+    states,
+    new RestoreAlertsService(datasource, active, restoresFromSeries ? options : DRY_RUN_OPTIONS),
     new EvaluateRuleService(datasource, missingAlerts, active, options, metrics, clock, log),
     new SystemRuleEvaluator(system, active, options, metrics, clock, log),
     destination,
     new ResendAlertsService(sender, active, options, clock),
+    new RemovedRulesService(states, sender, destination, active, clock),
+    sender,
+    new EvaluationReportService(history, metrics, log),
     options,
     clock,
   );
-  const restorer = new RestoreAlertsService(datasource, active, restoresFromSeries ? options : DRY_RUN_OPTIONS);
-  const removedRules = new RemovedRulesService(states, sender, destination, active, clock);
-  const report = new EvaluationReportService(history, metrics, log);
-  return new EvaluateGroupService(states, restorer, rules, removedRules, sender, report, clock);
 }

@@ -22,7 +22,6 @@ import { NO_REMOVED_JOBS } from '../../evaluation/missing-data/removed-jobs';
 import { RemovedRulesService } from '../../evaluation/removed-rules.service';
 import { ResendAlertsService } from '../../evaluation/resend-alerts.service';
 import { RestoreAlertsService } from '../../evaluation/restore-alerts.service';
-import { RunRulesService } from '../../evaluation/run-rules.service';
 import { SystemDatasource } from '../../evaluation/system-alerts/system-datasource.client';
 import { SystemRuleEvaluator } from '../../evaluation/system-alerts/system-rule-evaluator.service';
 import { createSystemGroup } from '../../evaluation/system-alerts/system-rules';
@@ -161,18 +160,19 @@ class RuleTestRunner {
     const metrics = new EvaluatorMetrics();
     const missingAlerts = new MissingAlertService(datasource, NO_REMOVED_JOBS, active, options, clock);
     const system = new SystemDatasource(active, states, datasource, NO_REMOVED_JOBS, instances, NO_OUTAGE, clock);
-    const rules = new RunRulesService(
+    return new EvaluateGroupService(
+      states,
+      new RestoreAlertsService(datasource, active, options),
       new EvaluateRuleService(datasource, missingAlerts, active, options, metrics, clock, nullLog),
       new SystemRuleEvaluator(system, active, options, metrics, clock, nullLog),
       destination,
       new ResendAlertsService(sender, active, options, clock),
+      new RemovedRulesService(states, sender, destination, active, clock),
+      sender,
+      new EvaluationReportService(new EvaluationHistory(), metrics, nullLog),
       options,
       clock,
     );
-    const restorer = new RestoreAlertsService(datasource, active, options);
-    const removedRules = new RemovedRulesService(states, sender, destination, active, clock);
-    const report = new EvaluationReportService(new EvaluationHistory(), metrics, nullLog);
-    return new EvaluateGroupService(states, restorer, rules, removedRules, sender, report, clock);
   }
 
   private ruleErrors(states: readonly (GroupState | null)[], atMs: number): RuleTestFailure[] {
