@@ -299,6 +299,16 @@ describe('GET /api/v1/rules', () => {
     expect(body.data.groups.map(({ file, name }) => `${String(file)} ${String(name)}`)).toEqual(found);
   });
 
+  it('reports alerts with no data under the names of version 0.5.0', async () => {
+    const noData = { seenMs: atMs(30), sinceMs: atMs(15), backSinceMs: null, endingTargets: 0 };
+    const [key, alert] = tracked('sda', 15, { phase: 'pending', activeAtMs: atMs(60), noData });
+    const annotations = { tocsin_no_data: 'target db1 is down' };
+    await evaluate(new Map([[key, { ...alert, annotations }]]));
+    const { body } = await get('/api/v1/rules?rule_name[]=DiskFull');
+    const rule = { noData: { alerts: 1, reason: 'target db1 is down' }, alerts: [{ state: 'pending', annotations }] };
+    expect(body.data.groups).toMatchObject([{ rules: [rule] }]);
+  });
+
   it('returns pages, with a token for the next one', async () => {
     const first = await get('/api/v1/rules?group_limit=2');
     expect(first.body.data.groups.map(({ file }) => file)).toEqual(['a.yml', 'b.yml']);
