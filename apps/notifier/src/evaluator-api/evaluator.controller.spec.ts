@@ -1,4 +1,4 @@
-import type { FastifyReply } from 'fastify';
+import type { FastifyRequest } from 'fastify';
 import { describe, expect, it } from 'vitest';
 import { type DatasourceClient } from './datasource.client';
 import { type EvaluatorClient } from './evaluator.client';
@@ -16,20 +16,19 @@ describe('EvaluatorController', () => {
       } as EvaluatorClient,
       {} as DatasourceClient,
     );
-    const reply = {} as FastifyReply;
-    const replyTo = (url: string) => ({ request: { url } }) as FastifyReply;
-    await expect(controller.evaluations('a/b', '..c', reply)).rejects.toThrow('unavailable');
-    const query = replyTo('/x/api/tocsin/v1/metrics/query/?query=up');
+    const requestTo = (url: string) => ({ url }) as FastifyRequest;
+    await expect(controller.evaluations('a/b', '..c')).rejects.toThrow('unavailable');
+    const query = requestTo('/x/api/tocsin/v1/metrics/query/?query=up');
     await expect(controller.query(query)).rejects.toThrow();
-    await expect(controller.labelValues('a?b', replyTo('/x/values?limit=1'))).rejects.toThrow('unavailable');
+    await expect(controller.labelValues('a?b', requestTo('/x/values?limit=1'))).rejects.toThrow('unavailable');
     expect(paths).toEqual([
       'api/tocsin/v1/rules/a%2Fb/..c/evaluations',
       'api/v1/query?query=up',
       'api/v1/label/a%3Fb/values?limit=1',
     ]);
 
-    expect(() => controller.evaluations('..', 'x', reply)).toThrow('not-found');
-    expect(() => controller.evaluations('x', '.', reply)).toThrow('not-found');
-    expect(() => controller.labelValues('..', replyTo('/'))).toThrow('not-found');
+    expect(() => controller.evaluations('..', 'x')).toThrow('not-found');
+    expect(() => controller.evaluations('x', '.')).toThrow('not-found');
+    expect(() => controller.labelValues('..', requestTo('/'))).toThrow('not-found');
   });
 });

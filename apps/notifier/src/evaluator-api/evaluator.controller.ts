@@ -1,10 +1,11 @@
-import { Controller, Get, Param, Res } from '@nestjs/common';
+import { Controller, Get, Param, Req } from '@nestjs/common';
 import type { LastPush } from '@tocsin/api/pushes';
 import { Requires } from '@tocsin/http/server/access/access.decorator';
 import { getRequestPath } from '@tocsin/http/server/error.filter';
+import { HttpReply } from '@tocsin/http/server/http-reply';
 import { encodePathSegment, ProblemError } from '@tocsin/http/server/http.errors';
 import { Operation } from '@tocsin/http/server/operation.decorator';
-import type { FastifyReply } from 'fastify';
+import type { FastifyRequest } from 'fastify';
 import { DatasourceClient } from './datasource.client';
 import { EvaluatorClient } from './evaluator.client';
 
@@ -13,6 +14,7 @@ const SERIES_QUERY = {
   start: 'Start of the period.',
   end: 'End of the period.',
 } as const;
+const JSON_HEADERS = { 'Content-Type': 'application/json' };
 const STRINGS = { type: 'array', items: { type: 'string' } };
 
 /** Describes a route that forwards to `/api/v1/PATH` of the evaluator. */
@@ -59,8 +61,8 @@ export class EvaluatorController {
       exclude_alerts: { type: 'boolean', description: 'Whether to leave out the alerts.' },
     },
   })
-  rules(@Res() reply: FastifyReply): Promise<void> {
-    return this.forwardQuery('rules', reply);
+  rules(@Req() request: FastifyRequest): Promise<HttpReply> {
+    return this.forwardQuery('rules', request);
   }
 
   @Get('rules/:group/:rule/evaluations')
@@ -71,11 +73,8 @@ export class EvaluatorController {
     isForwarded: true,
     response: 'RuleEvaluations',
   })
-  evaluations(@Param('group') group: string, @Param('rule') rule: string, @Res() reply: FastifyReply): Promise<void> {
-    return this.forward(
-      `api/tocsin/v1/rules/${encodePathSegment(group)}/${encodePathSegment(rule)}/evaluations`,
-      reply,
-    );
+  evaluations(@Param('group') group: string, @Param('rule') rule: string): Promise<HttpReply> {
+    return this.forward(`api/tocsin/v1/rules/${encodePathSegment(group)}/${encodePathSegment(rule)}/evaluations`);
   }
 
   @Get('metrics/query')
@@ -85,8 +84,8 @@ export class EvaluatorController {
     response: 'InstantQueryData',
     query: { query: 'Required. PromQL.', time: 'Default: now.' },
   })
-  query(@Res() reply: FastifyReply): Promise<void> {
-    return this.forwardQuery('query', reply);
+  query(@Req() request: FastifyRequest): Promise<HttpReply> {
+    return this.forwardQuery('query', request);
   }
 
   @Get('metrics/query_range')
@@ -101,22 +100,22 @@ export class EvaluatorController {
       step: 'Required. Such as `15s`.',
     },
   })
-  queryRange(@Res() reply: FastifyReply): Promise<void> {
-    return this.forwardQuery('query_range', reply);
+  queryRange(@Req() request: FastifyRequest): Promise<HttpReply> {
+    return this.forwardQuery('query_range', request);
   }
 
   @Get('metrics/series')
   @Requires('viewer')
   @ForwardedOperation('series', { id: 'listSeries', response: 'Labels[]', query: SERIES_QUERY })
-  listSeries(@Res() reply: FastifyReply): Promise<void> {
-    return this.forwardQuery('series', reply);
+  listSeries(@Req() request: FastifyRequest): Promise<HttpReply> {
+    return this.forwardQuery('series', request);
   }
 
   @Get('metrics/labels')
   @Requires('viewer')
   @ForwardedOperation('labels', { id: 'listLabelNames', response: STRINGS, query: SERIES_QUERY })
-  listLabelNames(@Res() reply: FastifyReply): Promise<void> {
-    return this.forwardQuery('labels', reply);
+  listLabelNames(@Req() request: FastifyRequest): Promise<HttpReply> {
+    return this.forwardQuery('labels', request);
   }
 
   @Get('metrics/metadata')
@@ -126,8 +125,8 @@ export class EvaluatorController {
     response: { type: 'object' },
     query: { metric: 'Only of this metric.' },
   })
-  listMetadata(@Res() reply: FastifyReply): Promise<void> {
-    return this.forwardQuery('metadata', reply);
+  listMetadata(@Req() request: FastifyRequest): Promise<HttpReply> {
+    return this.forwardQuery('metadata', request);
   }
 
   @Get('metrics/targets')
@@ -139,8 +138,8 @@ export class EvaluatorController {
       state: { type: 'string', enum: ['active', 'dropped', 'any'], description: 'Only targets in this state.' },
     },
   })
-  listTargets(@Res() reply: FastifyReply): Promise<void> {
-    return this.forwardQuery('targets', reply);
+  listTargets(@Req() request: FastifyRequest): Promise<HttpReply> {
+    return this.forwardQuery('targets', request);
   }
 
   @Get('metrics/format_query')
@@ -150,30 +149,29 @@ export class EvaluatorController {
     response: { type: 'string' },
     query: { query: 'Required. PromQL.' },
   })
-  formatQuery(@Res() reply: FastifyReply): Promise<void> {
-    return this.forwardQuery('format_query', reply);
+  formatQuery(@Req() request: FastifyRequest): Promise<HttpReply> {
+    return this.forwardQuery('format_query', request);
   }
 
   @Get('metrics/label/:name/values')
   @Requires('viewer')
   @ForwardedOperation('label/{name}/values', { id: 'listLabelValues', response: STRINGS, query: SERIES_QUERY })
-  labelValues(@Param('name') name: string, @Res() reply: FastifyReply): Promise<void> {
-    return this.forwardQuery(`label/${encodePathSegment(name)}/values`, reply);
+  labelValues(@Param('name') name: string, @Req() request: FastifyRequest): Promise<HttpReply> {
+    return this.forwardQuery(`label/${encodePathSegment(name)}/values`, request);
   }
 
   /** Forwards a request, with its query string, to `path` in the evaluator's Prometheus API. */
-  private forwardQuery(path: string, reply: FastifyReply): Promise<void> {
-    const { request } = reply;
-    return this.forward(`api/v1/${path}${request.url.slice(getRequestPath(request).length)}`, reply);
+  private forwardQuery(path: string, request: FastifyRequest): Promise<HttpReply> {
+    return this.forward(`api/v1/${path}${request.url.slice(getRequestPath(request).length)}`);
   }
 
-  private async forward(path: string, reply: FastifyReply): Promise<void> {
+  private async forward(path: string): Promise<HttpReply> {
     const response = await this.evaluator.get(path);
     switch (response.kind) {
       case 'response':
-        return void reply.status(response.status).type('application/json').send(response.body);
+        return new HttpReply({ status: response.status, headers: JSON_HEADERS, body: response.body });
       case 'no evaluator':
-        return void reply.status(204).send();
+        return new HttpReply({ status: 204 });
       case 'failed':
         throw new ProblemError({ kind: 'unavailable', message: response.reason });
     }

@@ -1,7 +1,8 @@
-import { Controller, Get, Req, Res } from '@nestjs/common';
-import type { FastifyReply, FastifyRequest } from 'fastify';
+import { Controller, Get, Req } from '@nestjs/common';
+import type { FastifyRequest } from 'fastify';
 import { Open } from './access/access.decorator';
 import { getRequestPath } from './error.filter';
+import { HttpReply } from './http-reply';
 
 /** The content of the HTML index at `GET /`. */
 export abstract class Home {
@@ -19,9 +20,9 @@ export class HomeController {
 
   @Get()
   @Open()
-  get(@Req() request: FastifyRequest, @Res() reply: FastifyReply): void {
+  get(@Req() request: FastifyRequest): HttpReply {
     const headers = { 'Content-Type': 'text/html; charset=utf-8', 'Content-Security-Policy': "default-src 'none'" };
-    void reply.headers(headers).send(renderHomePage(this.home, getRequestPath(request)));
+    return new HttpReply({ headers, body: renderHomePage(this.home, getRequestPath(request)) });
   }
 }
 

@@ -1,22 +1,13 @@
 import { Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import type { FastifyReply } from 'fastify';
 import { describe, expect, it } from 'vitest';
-import { sendJsonPieces } from './json-slices';
+import { streamJsonReply } from './json-slices';
 
 async function sent(pieces: Iterable<string>): Promise<unknown> {
-  let payload: unknown;
-  const reply = {
-    header: () => reply,
-    send: (value: unknown) => {
-      payload = value;
-    },
-  };
-  await sendJsonPieces(reply as unknown as FastifyReply, pieces);
-  return payload;
+  return (await streamJsonReply(pieces)).parts.body;
 }
 
-describe('sendJsonPieces', () => {
+describe('streamJsonReply', () => {
   it('sends a short text in one piece, with its length', async () => {
     expect(await sent(['[', '"é"', ']'])).toEqual(Buffer.from('["é"]'));
     expect(await sent([])).toEqual(Buffer.from(''));

@@ -1,21 +1,21 @@
 import { Readable } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { SLICE_MS } from '@tocsin/common/time/slices';
-import type { FastifyReply } from 'fastify';
+import { HttpReply } from './http-reply';
 
 /** Maximum length of a slice, characters. */
 const SLICE_LENGTH = 128 * 1024;
 
 /** Streams JSON, yielding to the event loop between slices. A slow producer can emit empty pieces to allow a pause. */
-export async function sendJsonPieces(reply: FastifyReply, pieces: Iterable<string>): Promise<void> {
+export async function streamJsonReply(pieces: Iterable<string>): Promise<HttpReply> {
   const slices = cutSlices(pieces);
   const first = await slices.next();
   const second = await slices.next();
-  void reply.header('Content-Type', 'application/json');
-  if (first.done === true || second.done === true) return void reply.send(first.value);
+  const headers = { 'Content-Type': 'application/json' };
+  if (first.done === true || second.done === true) return new HttpReply({ headers, body: first.value });
   const body = Readable.from(slices, { objectMode: false });
   body.unshift(Buffer.concat([first.value, second.value]));
-  void reply.send(body);
+  return new HttpReply({ headers, body });
 }
 
 /** Joins the pieces into slices of about `SLICE_LENGTH`. Always yields at least one. */

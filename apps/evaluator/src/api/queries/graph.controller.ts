@@ -1,4 +1,4 @@
-import { Controller, Get, Req, Res } from '@nestjs/common';
+import { Controller, Get, Req } from '@nestjs/common';
 import { Clock } from '@tocsin/common/time/clock';
 import { escapeHtml } from '@tocsin/go/text/escape';
 import { compareBytes } from '@tocsin/go/text/strings';
@@ -7,12 +7,13 @@ import { Caller, Open } from '@tocsin/http/server/access/access.decorator';
 import type { Identity } from '@tocsin/http/server/access/identity';
 import { isPermitted, requireRole } from '@tocsin/http/server/access/permission';
 import { getRequestPath } from '@tocsin/http/server/error.filter';
+import { HttpReply, redirectTo } from '@tocsin/http/server/http-reply';
 import { formatHistogram } from '@tocsin/promql/native-histogram';
-import type { FastifyReply, FastifyRequest } from 'fastify';
+import type { FastifyRequest } from 'fastify';
 import { type DatasourceResult, formatSeries } from '../../datasource/datasource';
 import { DatasourceService } from '../../datasource/datasource.service';
 import { toLogsUiPath } from '../../rules/logs-link';
-import { closedSignal } from '../../web/envelope.sender';
+import { ClosedSignal } from '../../web/prometheus-api.decorator';
 import { QueryOptions } from './query-options';
 
 const QUERYING = requireRole('viewer', 'Querying');
@@ -38,24 +39,28 @@ export class GraphController {
 
   @Get()
   @Open()
-  async get(@Caller() caller: Identity, @Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
+  async get(
+    @Caller() caller: Identity,
+    @Req() request: FastifyRequest,
+    @ClosedSignal() signal: AbortSignal,
+  ): Promise<HttpReply> {
     const { datasourcePublicUrl, notifierPublicUrl, notifier } = this.options;
     const search = request.url.slice(getRequestPath(request).length);
     const logsPath = toLogsUiPath(new URLSearchParams(search));
     const logsUrl = logsPath === null ? null : this.findLogsUrl(caller);
-    if (logsUrl !== null) return void reply.redirect(`${logsUrl}${logsPath}`, 302);
+    if (logsUrl !== null) return redirectTo(`${logsUrl}${logsPath}`);
     if (this.datasource.connection !== null && datasourcePublicUrl) {
-      return void reply.redirect(`${datasourcePublicUrl}/graph${search}`, 302);
+      return redirectTo(`${datasourcePublicUrl}/graph${search}`);
     }
     const expr = new URLSearchParams(search).get('g0.expr') ?? '';
     const webUiUrl = notifierPublicUrl ?? notifier?.externalUrl;
     if (webUiUrl !== undefined) {
-      return void reply.redirect(`${webUiUrl}/#/query?${new URLSearchParams({ expr }).toString()}`, 302);
+      return redirectTo(`${webUiUrl}/#/query?${new URLSearchParams({ expr }).toString()}`);
     }
     // Only the redirects are open to everyone.
     if (!isPermitted(caller, QUERYING)) throw toAccessError(caller, QUERYING);
-    const result = await this.query(expr, this.clock.nowMs(), closedSignal(reply));
-    void reply.headers(HEADERS).send(graphPage(expr, result));
+    const result = await this.query(expr, this.clock.nowMs(), signal);
+    return new HttpReply({ headers: HEADERS, body: graphPage(expr, result) });
   }
 
   /** Returns the URL of VictoriaLogs without credentials, or null if there is none. Only its public URL needs no login. */

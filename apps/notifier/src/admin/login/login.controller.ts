@@ -1,13 +1,16 @@
 import { randomBytes } from 'node:crypto';
-import { Controller, Get, NotFoundException, Post, Query, Req, Res } from '@nestjs/common';
+import { Controller, Get, HttpCode, NotFoundException, Post, Query, Req, Res } from '@nestjs/common';
 import { escapeHtml } from '@tocsin/go/text/escape';
 import { Open } from '@tocsin/http/server/access/access.decorator';
 import { getRequestPath } from '@tocsin/http/server/error.filter';
+import { HttpReply, redirectTo } from '@tocsin/http/server/http-reply';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { parseNext } from './login-attempt';
 import { LoginService, type LoginStep } from './login.service';
 import { SessionsService } from './sessions.service';
+
+const PRIVATE_HEADERS = { 'Cache-Control': 'no-store', 'Referrer-Policy': 'no-referrer' };
 
 const STYLE =
   'html{color-scheme:light dark}body{font:16px/1.5 system-ui,sans-serif;max-width:30rem;margin:20vh auto;padding:0 1rem}h1{font-size:1.4rem}';
@@ -26,35 +29,34 @@ export class LoginController {
   @Get('login')
   @Open()
   @RouteFlags({ isUnlimited: true })
-  async begin(@Query('next') next: unknown, @Res() reply: FastifyReply): Promise<void> {
-    sendStep(reply, await this.login.begin(parseNext(next)));
+  async begin(@Query('next') next: unknown): Promise<HttpReply> {
+    return toReply(await this.login.begin(parseNext(next)));
   }
 
   @Get('login/callback')
   @Open()
   @RouteFlags({ isUnlimited: true })
-  async complete(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
+  async complete(@Req() request: FastifyRequest): Promise<HttpReply> {
     const search = request.url.slice(getRequestPath(request).length);
-    sendStep(reply, await this.login.complete(request.raw, search));
+    return toReply(await this.login.complete(request.raw, search));
   }
 
   /** Uses POST, so that another site can't sign anyone out. */
   @Post('logout')
   @Open()
   @RouteFlags({ changesOnlyServer: true })
-  async signOut(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
+  @HttpCode(200)
+  async signOut(@Req() request: FastifyRequest, @Res({ passthrough: true }) reply: FastifyReply): Promise<void> {
     // The cookie is deleted even if the sign-out can't be stored, because the computer may be a shared one.
     void reply.header('Set-Cookie', this.login.formatDeletedCookie());
     await this.sessions.end(request.raw);
-    void reply.status(200).send();
   }
 }
 
-/** Responds with the step's redirect, or with an HTML document that says why the login failed. */
-function sendStep(reply: FastifyReply, step: LoginStep): void {
+/** Returns the step's redirect, or an HTML document that says why the login failed. Throws if OpenID Connect is off. */
+function toReply(step: LoginStep): HttpReply {
   if (step.kind === 'not configured') throw new NotFoundException('the access file has no section openid');
-  void reply.headers({ 'Cache-Control': 'no-store', 'Referrer-Policy': 'no-referrer' });
-  if (step.kind === 'redirect') return void reply.header('Set-Cookie', step.cookies).redirect(step.url, 302);
+  if (step.kind === 'redirect') return redirectTo(step.url, { ...PRIVATE_HEADERS, 'Set-Cookie': step.cookies });
   const nonce = randomBytes(16).toString('base64url');
   const html = [
     '<!DOCTYPE html>',
@@ -63,9 +65,10 @@ function sendStep(reply: FastifyReply, step: LoginStep): void {
     `<h1>You are not signed in</h1><p>The login failed: ${escapeHtml(step.reason)}.</p>`,
     `<p><a href="${escapeHtml(step.retryUrl)}">Try again</a></p></body></html>`,
   ];
-  void reply
-    .status(step.status)
-    .header('Content-Type', 'text/html; charset=utf-8')
-    .header('Content-Security-Policy', `default-src 'none'; style-src 'nonce-${nonce}'; frame-ancestors 'none'`)
-    .send(`${html.join('\n')}\n`);
+  const headers = {
+    ...PRIVATE_HEADERS,
+    'Content-Type': 'text/html; charset=utf-8',
+    'Content-Security-Policy': `default-src 'none'; style-src 'nonce-${nonce}'; frame-ancestors 'none'`,
+  };
+  return new HttpReply({ status: step.status, headers, body: `${html.join('\n')}\n` });
 }

@@ -1,7 +1,8 @@
-import { Body, Controller, Get, Head, Param, Post, Query, Req, Res } from '@nestjs/common';
+import { Body, Controller, Get, Head, Param, Post, Query, Req } from '@nestjs/common';
 import { OpenWithoutPassword } from '@tocsin/http/server/access/access.decorator';
+import { HttpReply } from '@tocsin/http/server/http-reply';
 import { KIB, MIB, RouteFlags } from '@tocsin/http/server/route-flags.controller';
-import type { FastifyReply, FastifyRequest } from 'fastify';
+import type { FastifyRequest } from 'fastify';
 import { ButtonPressesService } from './button-presses.service';
 import type { ButtonChat } from './chat-buttons.schema';
 import { ConfirmationScreensService } from './confirmation-screens.service';
@@ -28,39 +29,34 @@ export class LinksController {
 
   @Get(':token')
   @OpenWithoutPassword()
-  async show(@Param('token') token: string, @Res() reply: FastifyReply): Promise<void> {
-    await this.sendScreen(reply, await this.links.look(token));
+  async show(@Param('token') token: string): Promise<HttpReply> {
+    return this.renderScreen(await this.links.look(token));
   }
 
   @Head(':token')
   @OpenWithoutPassword()
-  async check(@Param('token') token: string, @Res() reply: FastifyReply): Promise<void> {
-    await this.sendScreen(reply, await this.links.look(token));
+  async check(@Param('token') token: string): Promise<HttpReply> {
+    return this.renderScreen(await this.links.look(token));
   }
 
   /** The token authorizes the request, so other origins, such as ntfy's web app, may send it. */
   @Post(':token')
   @OpenWithoutPassword()
   @RouteFlags({ allowsOtherOrigins: true })
-  async act(
-    @Param('token') token: string,
-    @Query('do') what: unknown,
-    @Body() body: unknown,
-    @Res() reply: FastifyReply,
-  ): Promise<void> {
+  async act(@Param('token') token: string, @Query('do') what: unknown, @Body() body: unknown): Promise<HttpReply> {
     const form = new URLSearchParams(Buffer.isBuffer(body) ? body.toString() : '');
     switch (what) {
       case 'key':
-        return void reply
-          .status(200)
-          .type('text/xml; charset=utf-8')
-          .send(await this.keys.press(token, form.get('Digits')));
+        return new HttpReply({
+          headers: { 'Content-Type': 'text/xml; charset=utf-8' },
+          body: await this.keys.press(token, form.get('Digits')),
+        });
       case 'reassign':
-        return this.sendScreen(reply, await this.reassignment.reassign(token));
+        return this.renderScreen(await this.reassignment.reassign(token));
       case 'unacknowledge':
-        return this.sendScreen(reply, await this.actions.unacknowledge(token));
+        return this.renderScreen(await this.actions.unacknowledge(token));
       default:
-        return this.sendScreen(reply, await this.actions.act(token));
+        return this.renderScreen(await this.actions.act(token));
     }
   }
 
@@ -68,47 +64,40 @@ export class LinksController {
   @Post('slack')
   @OpenWithoutPassword()
   @RouteFlags({ maxBodyBytes: MIB, allowsOtherOrigins: true, hasRawBody: true })
-  pressedInSlack(@Req() request: FastifyRequest, @Body() body: unknown, @Res() reply: FastifyReply): Promise<void> {
-    return this.pressed('slack', request, body, reply);
+  pressedInSlack(@Req() request: FastifyRequest, @Body() body: unknown): Promise<HttpReply> {
+    return this.pressed('slack', request, body);
   }
 
   @Post('telegram')
   @OpenWithoutPassword()
   @RouteFlags({ maxBodyBytes: 256 * KIB, allowsOtherOrigins: true, hasRawBody: true })
-  pressedInTelegram(@Req() request: FastifyRequest, @Body() body: unknown, @Res() reply: FastifyReply): Promise<void> {
-    return this.pressed('telegram', request, body, reply);
+  pressedInTelegram(@Req() request: FastifyRequest, @Body() body: unknown): Promise<HttpReply> {
+    return this.pressed('telegram', request, body);
   }
 
-  private async pressed(
-    chat: ButtonChat,
-    { headers }: FastifyRequest,
-    body: unknown,
-    reply: FastifyReply,
-  ): Promise<void> {
+  private async pressed(chat: ButtonChat, { headers }: FastifyRequest, body: unknown): Promise<HttpReply> {
     const request = { headers, body: Buffer.isBuffer(body) ? body : Buffer.alloc(0) };
     const result = await this.presses.handle(chat, request);
     switch (result.kind) {
       case 'not configured':
-        return void reply.status(404).send(`The on-call file has no secret for the buttons of ${chat}.\n`);
+        return new HttpReply({ status: 404, body: `The on-call file has no secret for the buttons of ${chat}.\n` });
       case 'refused':
-        return void reply.status(403).send('Rejected. See the Tocsin log for the reason.\n');
+        return new HttpReply({ status: 403, body: 'Rejected. See the Tocsin log for the reason.\n' });
       case 'accepted':
-        return void reply.status(200).send(result.reply ?? undefined);
+        return new HttpReply({ body: result.reply ?? undefined });
     }
   }
 
-  private async sendScreen(reply: FastifyReply, state: LinkState): Promise<void> {
+  private async renderScreen(state: LinkState): Promise<HttpReply> {
     const { status, html, nonce } = await this.screens.render(state);
-    void reply
-      .status(status)
-      .headers({
-        'Content-Type': 'text/html; charset=utf-8',
-        'Content-Security-Policy': `default-src 'none'; style-src 'nonce-${nonce}'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'`,
-        'Cache-Control': 'no-store',
-        'Referrer-Policy': 'no-referrer',
-        'X-Content-Type-Options': 'nosniff',
-        'Access-Control-Allow-Origin': '*',
-      })
-      .send(html);
+    const headers = {
+      'Content-Type': 'text/html; charset=utf-8',
+      'Content-Security-Policy': `default-src 'none'; style-src 'nonce-${nonce}'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'`,
+      'Cache-Control': 'no-store',
+      'Referrer-Policy': 'no-referrer',
+      'X-Content-Type-Options': 'nosniff',
+      'Access-Control-Allow-Origin': '*',
+    };
+    return new HttpReply({ status, headers, body: html });
   }
 }

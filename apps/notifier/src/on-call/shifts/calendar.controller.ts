@@ -1,11 +1,11 @@
-import { Controller, Get, Query, Res } from '@nestjs/common';
+import { Controller, Get, Query } from '@nestjs/common';
 import type { CalendarLink } from '@tocsin/api/receivers';
 import { type Parsed, QueryPipe } from '@tocsin/http/requests/request.pipe';
 import { textParameter } from '@tocsin/http/requests/request.schema';
 import { OpenWithoutPassword, Requires } from '@tocsin/http/server/access/access.decorator';
+import { HttpReply } from '@tocsin/http/server/http-reply';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
-import type { FastifyReply } from 'fastify';
 import * as z from 'zod';
 import { CALENDAR_LINK_PATH } from '../actions/action-links';
 import { CalendarService } from './calendar.service';
@@ -33,12 +33,9 @@ export class CalendarController {
     textType: 'text/calendar',
     errors: { 404: 'There is no such person or schedule.' },
   })
-  async calendar(
-    @Query(new QueryPipe(calendarQuery)) query: Parsed<typeof calendarQuery>,
-    @Res() reply: FastifyReply,
-  ): Promise<void> {
+  async calendar(@Query(new QueryPipe(calendarQuery)) query: Parsed<typeof calendarQuery>): Promise<HttpReply> {
     const calendar = await this.calendars.render(query);
-    await reply.type(CALENDAR_TYPE).send(calendar);
+    return new HttpReply({ headers: { 'Content-Type': CALENDAR_TYPE }, body: calendar });
   }
 
   @Get('api/tocsin/v1/calendar-link')
@@ -57,11 +54,8 @@ export class CalendarController {
   @Get(CALENDAR_LINK_PATH)
   @OpenWithoutPassword()
   @RouteFlags({ needsState: true })
-  async signedCalendar(
-    @Query(new QueryPipe(signedQuery)) query: Parsed<typeof signedQuery>,
-    @Res() reply: FastifyReply,
-  ): Promise<void> {
+  async signedCalendar(@Query(new QueryPipe(signedQuery)) query: Parsed<typeof signedQuery>): Promise<HttpReply> {
     const calendar = await this.calendars.renderSigned(query, query.signature ?? '');
-    await reply.header('Cache-Control', 'no-store').type(CALENDAR_TYPE).send(calendar);
+    return new HttpReply({ headers: { 'Cache-Control': 'no-store', 'Content-Type': CALENDAR_TYPE }, body: calendar });
   }
 }

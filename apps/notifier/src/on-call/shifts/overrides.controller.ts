@@ -1,4 +1,4 @@
-import { Body, Controller, Delete, Get, NotFoundException, Param, Post, Query, Res } from '@nestjs/common';
+import { Body, Controller, Delete, Get, NotFoundException, Param, Post, Query } from '@nestjs/common';
 import type * as api from '@tocsin/api/overrides';
 import { quote } from '@tocsin/go/text/quote';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
@@ -8,11 +8,11 @@ import { textParameter } from '@tocsin/http/requests/request.schema';
 import { describeRequester } from '@tocsin/http/requests/requester';
 import { Caller, Requires } from '@tocsin/http/server/access/access.decorator';
 import type { Identity } from '@tocsin/http/server/access/identity';
+import type { HttpReply } from '@tocsin/http/server/http-reply';
 import { badRequest } from '@tocsin/http/server/http.errors';
-import { sendJsonPieces } from '@tocsin/http/server/json-slices';
+import { streamJsonReply } from '@tocsin/http/server/json-slices';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
-import type { FastifyReply } from 'fastify';
 import * as z from 'zod';
 import { newOverride } from './override.schema';
 import { OverridesService } from './overrides.service';
@@ -48,13 +48,12 @@ export class OverridesController {
   async add(
     @Body(new BodyPipe(newOverride)) body: Parsed<typeof newOverride>,
     @Caller() caller: Identity,
-    @Res() reply: FastifyReply,
-  ): Promise<void> {
+  ): Promise<HttpReply> {
     if (body.by === '' && caller.person === null) throw badRequest('by: expected who adds the override');
     const plan = await this.overrides.add({ ...body, by: describeRequester(caller, body.by) ?? body.by }, caller);
     if ('error' in plan) throw badRequest(plan.error);
     const [id = '', inReturnId] = plan.rows.map((row) => row.id);
-    await sendEffect(reply, plan, { id, ...(inReturnId !== undefined && { inReturnId }) });
+    return streamEffect(plan, { id, ...(inReturnId !== undefined && { inReturnId }) });
   }
 
   @Post('preview')
@@ -69,11 +68,10 @@ export class OverridesController {
   async preview(
     @Body(new BodyPipe(newOverride)) body: Parsed<typeof newOverride>,
     @Caller() caller: Identity,
-    @Res() reply: FastifyReply,
-  ): Promise<void> {
+  ): Promise<HttpReply> {
     const plan = await this.overrides.preview(body, caller);
     if ('error' in plan) throw badRequest(plan.error);
-    await sendEffect(reply, plan);
+    return streamEffect(plan);
   }
 
   @Delete(':id')
@@ -89,20 +87,18 @@ export class OverridesController {
     @Param('id') id: string,
     @Query(new QueryPipe(expiryQuery)) { by }: Parsed<typeof expiryQuery>,
     @Caller() caller: Identity,
-    @Res() reply: FastifyReply,
-  ): Promise<void> {
+  ): Promise<HttpReply> {
     const plan = await this.overrides.expire(id, describeRequester(caller, by) ?? '', caller);
     if (plan === null) throw new NotFoundException(`there is no override with the ID ${quote(id)}`);
-    await sendEffect(reply, plan);
+    return streamEffect(plan);
   }
 }
 
-/** Sends an `OverrideEffect`, or with `ids` an `AddedOverride`. It is streamed, because it can list a year of shifts. */
-function sendEffect(
-  reply: FastifyReply,
+/** Streams an `OverrideEffect`, or with `ids` an `AddedOverride`, because it can list a year of shifts. */
+function streamEffect(
   { changes, warnings }: OverridePlan,
   ids?: Pick<api.AddedOverride, 'id' | 'inReturnId'>,
-): Promise<void> {
+): Promise<HttpReply> {
   const shifts = streamJsonArray(changes, ({ schedule, person, insteadOf, startMs, endMs }) =>
     JSON.stringify({
       schedule: schedule.name,
@@ -112,5 +108,5 @@ function sendEffect(
       until: formatRfc3339Millis(endMs),
     } satisfies api.OverrideEffect['shifts'][number]),
   );
-  return sendJsonPieces(reply, streamJsonObject({ ...ids, warnings }, 'shifts', shifts));
+  return streamJsonReply(streamJsonObject({ ...ids, warnings }, 'shifts', shifts));
 }

@@ -1,13 +1,14 @@
 import { randomBytes } from 'node:crypto';
-import { Controller, Get, Param, Req, Res } from '@nestjs/common';
+import { Controller, Get, Param, Req } from '@nestjs/common';
 import type { TextMap } from '@tocsin/go/maps';
 import { Open } from '@tocsin/http/server/access/access.decorator';
 import { getRequestPath } from '@tocsin/http/server/error.filter';
 import { Home, renderHomePage } from '@tocsin/http/server/home.controller';
+import { HttpReply, redirectTo } from '@tocsin/http/server/http-reply';
 import { ProblemError } from '@tocsin/http/server/http.errors';
 import { listAcceptedEncodings, listsMediaType } from '@tocsin/http/server/negotiation';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
-import type { FastifyReply, FastifyRequest } from 'fastify';
+import type { FastifyRequest } from 'fastify';
 import { WebUiFiles } from './web-ui-files.loader';
 
 /** What the web UI must know before it renders anything. */
@@ -35,39 +36,35 @@ export class WebUiController {
 
   @Get()
   @Open()
-  async get(@Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
+  async get(@Req() request: FastifyRequest): Promise<HttpReply> {
     const path = getRequestPath(request);
     // Browsers ask for HTML, but `amtool`, Prometheus, and `curl` don't.
     const index = listsMediaType(request.headers.accept, ['text/html']) ? await this.files.index() : null;
-    if (index === null) {
-      void reply.headers(buildHtmlHeaders(null)).send(renderHomePage(this.home, path));
-    } else if (!path.endsWith('/')) {
-      // The web UI uses relative URLs so that it works behind any proxy, and those need the trailing slash.
-      void reply.redirect(`./${path.slice(path.lastIndexOf('/') + 1)}/`, 302);
-    } else {
-      const nonce = randomBytes(16).toString('base64url');
-      const { isShadow, webUiMode = 'notifier' } = this.options;
-      const html = index.replace(MODE_PLACEHOLDER, isShadow ? 'shadow' : webUiMode);
-      void reply.headers(buildHtmlHeaders(nonce)).send(html.replaceAll(NONCE_PLACEHOLDER, nonce));
-    }
+    if (index === null)
+      return new HttpReply({ headers: buildHtmlHeaders(null), body: renderHomePage(this.home, path) });
+    // The web UI uses relative URLs so that it works behind any proxy, and those need the trailing slash.
+    if (!path.endsWith('/')) return redirectTo(`./${path.slice(path.lastIndexOf('/') + 1)}/`);
+    const nonce = randomBytes(16).toString('base64url');
+    const { isShadow, webUiMode = 'notifier' } = this.options;
+    const html = index.replace(MODE_PLACEHOLDER, isShadow ? 'shadow' : webUiMode);
+    return new HttpReply({ headers: buildHtmlHeaders(nonce), body: html.replaceAll(NONCE_PLACEHOLDER, nonce) });
   }
 
   @Get('assets/:name')
   @Open()
   @RouteFlags({ isUnlimited: true })
-  async asset(@Param('name') name: string, @Req() request: FastifyRequest, @Res() reply: FastifyReply): Promise<void> {
+  async asset(@Param('name') name: string, @Req() request: FastifyRequest): Promise<HttpReply> {
     const file = await this.files.asset(name, listAcceptedEncodings(request.headers['accept-encoding']));
     if (file === null) throw new ProblemError({ kind: 'not-found', message: '404 page not found' });
-    void reply
-      .headers({
-        'Content-Type': file.type,
-        'X-Content-Type-Options': 'nosniff',
-        Vary: 'Accept-Encoding',
-        // The names contain a hash of the content.
-        'Cache-Control': 'public, max-age=31536000, immutable',
-        ...(file.encoding !== null && { 'Content-Encoding': file.encoding }),
-      })
-      .send(file.body);
+    const headers = {
+      'Content-Type': file.type,
+      'X-Content-Type-Options': 'nosniff',
+      Vary: 'Accept-Encoding',
+      // The names contain a hash of the content.
+      'Cache-Control': 'public, max-age=31536000, immutable',
+      ...(file.encoding !== null && { 'Content-Encoding': file.encoding }),
+    };
+    return new HttpReply({ headers, body: file.body });
   }
 }
 
