@@ -15,6 +15,8 @@ import type { MetricsOptions } from './thread/metrics-options';
 import type { MetricsMethods } from './thread/metrics.worker';
 import type { ThreadData } from './thread/start-thread.service';
 
+export type { MetricsSettings } from './thread/metrics-options';
+
 /** The metrics that the main thread keeps about the metrics thread. */
 export const THREAD_METRICS = {
   crashes: counter(

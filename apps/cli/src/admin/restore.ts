@@ -2,14 +2,17 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { nullLog, describeError } from '@tocsin/common/log/log';
 import { machineClock } from '@tocsin/common/time/clock';
-import { createRuleStateWriters, RULE_STATE_ENTRIES } from '@tocsin/evaluator/state/rule-state-snapshot.store';
+import { createRuleStateWriters, RULE_STATE_ENTRIES } from '@tocsin/evaluator/backup';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { openPushedGroupWriters, PUSHED_GROUP_ENTRIES } from '@tocsin/metrics/pushing/pushed-group-snapshot.store';
-import { HEARTBEAT, NOTIFIER_ENTRIES } from '@tocsin/notifier/admin/backup/notifier-entries';
-import { replaceRedisState } from '@tocsin/notifier/admin/backup/replace-redis.service';
-import { createNotifierWriters } from '@tocsin/notifier/admin/backup/restore-notifier.service';
-import { openRestorePorts } from '@tocsin/notifier/admin/backup/restore-ports.store';
-import { isHistoryLost } from '@tocsin/notifier/storage/notifications/notification-record';
+import { openPushedGroupWriters, PUSHED_GROUP_ENTRIES } from '@tocsin/metrics/backup';
+import {
+  createNotifierWriters,
+  HEARTBEAT,
+  isHistoryLost,
+  NOTIFIER_ENTRIES,
+  openRestorePorts,
+  replaceRedisState,
+} from '@tocsin/notifier/backup';
 import { replaceDiskState } from '@tocsin/state/backup/replace-directory.store';
 import { checkSnapshot, type SnapshotSummary, writeEntries } from '@tocsin/state/backup/snapshot-stream';
 import { hasState } from '@tocsin/state/disk/state-file.store';

@@ -5,7 +5,7 @@ import { NO_DATA } from '@tocsin/labels/alert';
 import { type AlertWithState, compareUrgency, createStateLookup, type ListedAlert } from '@tocsin/labels/alert-urgency';
 import { labelValue, readAlertName } from '@tocsin/labels/label-set';
 import { formatMatcher } from '@tocsin/labels/matchers/matcher';
-import { getAlertTarget } from '@tocsin/notifier/receivers/templates/alert-texts';
+import { getAlertTarget } from '@tocsin/notifier/formatting';
 import { callNotifier } from '../client/call-api';
 import { parseMatcherArguments } from '../command-line/arguments';
 import { type RunCommand, UsageError } from '../command-line/command';

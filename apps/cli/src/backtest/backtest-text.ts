@@ -3,8 +3,7 @@ import { sumBy } from '@tocsin/common/collections';
 import { formatCount } from '@tocsin/common/format-count';
 import { joinNonEmpty } from '@tocsin/common/text';
 import { quote } from '@tocsin/go/text/quote';
-import type { AlertRow, ReceiverRow } from '@tocsin/notifier/insights/backtest/comparison';
-import type { Sides } from '@tocsin/notifier/insights/backtest/side';
+import type { AlertRow, ReceiverRow, Sides } from '@tocsin/notifier/backtest';
 import { formatMarkdownTable, plain, shortenList, toCode, type Literal } from '../command-line/markdown';
 import {
   describeGap,

@@ -1,10 +1,16 @@
 import { unique } from '@tocsin/common/collections';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import type { BacktestResult } from '@tocsin/notifier/insights/backtest/backtest.task';
-import type { AlertRow } from '@tocsin/notifier/insights/backtest/comparison';
-import { type Firing, getAlertName, type Period } from '@tocsin/notifier/insights/backtest/firing';
-import { formatGaps, formatPeriod, type Recording } from '@tocsin/notifier/insights/backtest/recording';
-import { listUnexaminedAlerts } from '@tocsin/notifier/insights/backtest/unexamined-alerts';
+import {
+  type AlertRow,
+  type BacktestResult,
+  type Firing,
+  formatGaps,
+  formatPeriod,
+  getAlertName,
+  listUnexaminedAlerts,
+  type Period,
+  type Recording,
+} from '@tocsin/notifier/backtest';
 import type { ReplayedFirings } from './replay-firings';
 
 /** The findings of a backtest, before they are formatted. */

@@ -1,13 +1,11 @@
 import { isAbsolute, join, relative, sep } from 'node:path';
 import { hasWildcard } from '@tocsin/config/file-pattern';
 import { formatFinding } from '@tocsin/config/yaml-document';
-import { loadEvaluatorFiles } from '@tocsin/evaluator/config/evaluator-files.loader';
-import type { RuleVersion } from '@tocsin/evaluator/dry-runs/replay/rule-changes';
-import { isRuleUrl } from '@tocsin/evaluator/rules/rule-texts.loader';
+import { loadEvaluatorFiles, type RuleVersion } from '@tocsin/evaluator/replay';
+import { isRuleUrl } from '@tocsin/evaluator/rules';
 import type { Failures, Result } from '@tocsin/go/failure';
-import { loadConfig } from '@tocsin/notifier/config/config.loader';
-import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
-import type { Sides } from '@tocsin/notifier/insights/backtest/side';
+import type { Sides } from '@tocsin/notifier/backtest';
+import { loadConfig, type NotifierConfig } from '@tocsin/notifier/config';
 import { HTTP_OPTIONS } from '../client/call-api';
 import { UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';

@@ -2,22 +2,25 @@
 import { joinShown } from '@tocsin/common/format-count';
 import {
   ChangeReplay,
+  compareRuleVersions,
+  type FiringPeriod,
+  type NamedAlertingRules,
   type ReplayChangesOptions,
+  type RuleVersion,
+  sentLabels,
   type TestedRules,
   type UntestedRules,
-} from '@tocsin/evaluator/dry-runs/replay/replay-changes.task';
-import type { FiringPeriod } from '@tocsin/evaluator/dry-runs/replay/replay-rules.task';
-import {
-  compareRuleVersions,
-  type NamedAlertingRules,
-  type RuleVersion,
-} from '@tocsin/evaluator/dry-runs/replay/rule-changes';
-import { sentLabels } from '@tocsin/evaluator/sending/alerts-to-send';
+} from '@tocsin/evaluator/replay';
 import { fingerprint } from '@tocsin/labels/fingerprint';
-import { type Firing, getAlertName, overlap, type Period } from '@tocsin/notifier/insights/backtest/firing';
-import type { Replay } from '@tocsin/notifier/insights/backtest/reconcile-replay';
-import type { Recording } from '@tocsin/notifier/insights/backtest/recording';
-import type { Sides } from '@tocsin/notifier/insights/backtest/side';
+import {
+  type Firing,
+  getAlertName,
+  overlap,
+  type Period,
+  type Recording,
+  type Replay,
+  type Sides,
+} from '@tocsin/notifier/backtest';
 import { HTTP_OPTIONS } from '../client/call-api';
 import { UsageError } from '../command-line/command';
 

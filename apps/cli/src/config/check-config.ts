@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { nullLog, describeError } from '@tocsin/common/log/log';
 import { formatFindings } from '@tocsin/config/yaml-document';
-import { loadConfigs, type LoadedConfig } from '@tocsin/notifier/config/config.loader';
+import { loadConfigs, type LoadedConfig } from '@tocsin/notifier/config';
 import { type Console, type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
 import { describeInput, readInput, STANDARD_INPUT } from '../command-line/read-input';

@@ -68,7 +68,7 @@ export async function checkPrometheusConfig(
 async function checkReferencedFiles(
   config: PrometheusConfig,
 ): Promise<Record<'ruleFiles' | 'problems' | 'warnings', string[]>> {
-  const { expandRulePattern } = await import('@tocsin/evaluator/rules/rule-texts.loader');
+  const { expandRulePattern } = await import('@tocsin/evaluator/rules');
   const ruleFiles = new Set<string>();
   const problems: string[] = [];
   const warnings: string[] = [];

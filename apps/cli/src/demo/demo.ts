@@ -14,8 +14,8 @@ import { MINUTE_MS } from '@tocsin/common/time/units';
 import type { RunningEvaluator } from '@tocsin/evaluator/main';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { RunningMetrics } from '@tocsin/metrics/main';
-import { loadConfig } from '@tocsin/notifier/config/config.loader';
-import type { Timeline } from '@tocsin/notifier/storage/timeline/timeline-event';
+import type { Timeline } from '@tocsin/notifier/backtest';
+import { loadConfig } from '@tocsin/notifier/config';
 import { parse } from 'yaml';
 import type { Console } from '../command-line/command';
 import {

@@ -3,12 +3,9 @@ import { ascending } from '@tocsin/common/order';
 import { MINUTE_MS } from '@tocsin/common/time/units';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import type { Labels } from '@tocsin/labels/label-set';
-import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
-import type { Firing } from '@tocsin/notifier/insights/backtest/firing';
-import { listFiringMessages } from '@tocsin/notifier/insights/backtest/firing-messages';
-import { SimulatedNotifier } from '@tocsin/notifier/insights/explain/simulation/simulated-notifier.task';
-import type { SimulatedResponse } from '@tocsin/notifier/insights/explain/simulation/simulation';
-import type { TimelineEvent } from '@tocsin/notifier/storage/timeline/timeline-event';
+import { type Firing, listFiringMessages, type TimelineEvent } from '@tocsin/notifier/backtest';
+import type { NotifierConfig } from '@tocsin/notifier/config';
+import { SimulatedNotifier, type SimulatedResponse } from '@tocsin/notifier/simulation';
 import type { PastAlert } from './day';
 
 /**

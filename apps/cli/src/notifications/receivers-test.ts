@@ -1,6 +1,6 @@
 import { describeTestResponse, type ReceiverTest, type IntegrationTest } from '@tocsin/api/receivers';
 import { hasEntries } from '@tocsin/common/records';
-import type { TestRequest } from '@tocsin/notifier/insights/receiver-health/test-notification';
+import type { TestRequest } from '@tocsin/notifier/receivers';
 import { callNotifier } from '../client/call-api';
 import { parsePairs } from '../command-line/arguments';
 import type { RunCommand } from '../command-line/command';

@@ -1,10 +1,14 @@
 import { dirname, resolve } from 'node:path';
 import type { Simulation } from '@tocsin/api/explanation';
 import { machineClock } from '@tocsin/common/time/clock';
-import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
-import { parseScenario } from '@tocsin/notifier/insights/explain/simulation/scenario.schema';
-import type { Scenario } from '@tocsin/notifier/insights/explain/simulation/simulation';
-import { loadYamlFile } from '@tocsin/notifier/insights/explain/yaml-file.loader';
+import type { NotifierConfig } from '@tocsin/notifier/config';
+import {
+  loadYamlFile,
+  parseScenario,
+  type Scenario,
+  SimulatedNotifier,
+  toSimulationJson,
+} from '@tocsin/notifier/simulation';
 import { callNotifier } from '../client/call-api';
 import { requireOk, type RunCommand } from '../command-line/command';
 import { formatOutput } from '../command-line/text-output';
@@ -35,7 +39,5 @@ export const simulate: RunCommand = async (flags, [file = ''], console) => {
 
 /** Simulates a scenario in this process, and returns the result in the form of the API. */
 async function simulateWith(config: NotifierConfig, scenario: Scenario): Promise<Simulation> {
-  const { SimulatedNotifier } = await import('@tocsin/notifier/insights/explain/simulation/simulated-notifier.task');
-  const { toSimulationJson } = await import('@tocsin/notifier/insights/explain/simulation-json');
   return toSimulationJson(await new SimulatedNotifier(config, scenario).run());
 }

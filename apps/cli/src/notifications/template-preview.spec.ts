@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { tocsin } from '../testing/fake-server';
 
 // Compile the command's code now, so that it doesn't count toward the first test's timeout.
-await Promise.all([import('./template-preview'), import('@tocsin/notifier/config/config.loader')]);
+await Promise.all([import('./template-preview'), import('@tocsin/notifier/config')]);
 
 const SECRET = 'hunter2';
 const SECRET_URL = `https://service.test/${SECRET}`;

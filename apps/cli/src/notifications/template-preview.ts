@@ -3,18 +3,19 @@ import { dirname, join } from 'node:path';
 import { describeFileError, didYouMean } from '@tocsin/common/errors/input-errors';
 import { machineClock } from '@tocsin/common/time/clock';
 import { quote } from '@tocsin/go/text/quote';
-import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
+import type { NotifierConfig } from '@tocsin/notifier/config';
 import {
   addressNotification,
   buildFromPayload,
   buildSample,
+  describeUnknownIntegration,
+  type IntegrationConfig,
+  integrationKey,
+  type MessagePreview,
+  type NotificationFacts,
+  previewMessage,
   type Sample,
-} from '@tocsin/notifier/insights/explain/templates/preview-notification';
-import { type MessagePreview, previewMessage } from '@tocsin/notifier/insights/explain/templates/preview.sender';
-import { describeUnknownIntegration } from '@tocsin/notifier/insights/receiver-health/test-notification';
-import type { IntegrationConfig } from '@tocsin/notifier/receivers/integration-kinds';
-import type { NotificationFacts } from '@tocsin/notifier/receivers/templates/notification-facts';
-import { integrationKey } from '@tocsin/notifier/receivers/integration';
+} from '@tocsin/notifier/receivers';
 import { stringify } from 'yaml';
 import { HTTP_OPTIONS } from '../client/call-api';
 import { type RunCommand, UsageError } from '../command-line/command';

@@ -1,8 +1,16 @@
 import { describeFileError } from '@tocsin/common/errors/input-errors';
 import { machineClock } from '@tocsin/common/time/clock';
 import { readTextFile } from '@tocsin/config/text-file.loader';
-import type { TemplateData } from '@tocsin/notifier/receivers/templates/go-template-data';
-import type { TemplateLanguage, TemplateLibrary } from '@tocsin/notifier/receivers/templates/templates';
+import {
+  amtoolSample,
+  openTemplates,
+  parseTemplateData,
+  type TemplateData,
+  type TemplateLanguage,
+  type TemplateLibrary,
+  typicalSample,
+  withHandlebars,
+} from '@tocsin/notifier/templates';
 import { requireOk, type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
 import { loadLocalConfig, rejectAddedFiles } from '../options/local-config';
@@ -39,12 +47,10 @@ interface Chosen {
 async function loadConfigTemplates(file: string, chosen: TemplateLanguage | '', flags: FlagValues): Promise<Chosen> {
   const config = await loadLocalConfig(file, flags);
   const language = chosen || config.templateLanguage;
-  const { withHandlebars } = await import('@tocsin/notifier/receivers/templates/open-templates.loader');
   return { templates: language === 'go' ? config.templates : await withHandlebars(config.templates), language };
 }
 
 async function loadGlobTemplates(globs: readonly string[], language: TemplateLanguage): Promise<Chosen> {
-  const { openTemplates } = await import('@tocsin/notifier/receivers/templates/open-templates.loader');
   const opened = await openTemplates(globs, language === 'handlebars');
   if (opened.ok) return { templates: opened.templates, language };
   throw new UsageError(opened.errors.map(({ at, message }) => `${globs[at] ?? ''}: ${message}`).join('\n'));
@@ -56,7 +62,6 @@ async function loadGlobTemplates(globs: readonly string[], language: TemplateLan
 async function loadTemplateData(flags: FlagValues, usesAmtoolSample: boolean): Promise<TemplateData> {
   const file = flags.text('template.data');
   if (file === '') {
-    const { amtoolSample, typicalSample } = await import('@tocsin/notifier/receivers/templates/examples');
     return usesAmtoolSample ? amtoolSample(machineClock.nowMs()) : typicalSample();
   }
   return readTemplateData(file);
@@ -64,7 +69,6 @@ async function loadTemplateData(flags: FlagValues, usesAmtoolSample: boolean): P
 
 /** Reads a file in the format of a webhook's body. Throws a `UsageError` if it is unreadable or invalid. */
 export async function readTemplateData(file: string): Promise<TemplateData> {
-  const { parseTemplateData } = await import('@tocsin/notifier/insights/explain/templates/template-data.schema');
   const json = await readTextFile(file).catch((error: unknown) => {
     throw new UsageError(`${file}: ${describeFileError(error)}`);
   });

@@ -1,5 +1,5 @@
 import { quote } from '@tocsin/go/text/quote';
-import { LAYOUTS } from '@tocsin/notifier/receivers/templates/handlebars/hbs-layouts';
+import { LAYOUTS } from '@tocsin/notifier/templates';
 import { type RunCommand, UsageError } from '../command-line/command';
 import { toLines } from '../command-line/text-output';
 

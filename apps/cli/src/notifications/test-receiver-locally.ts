@@ -5,15 +5,15 @@ import { nullLog } from '@tocsin/common/log/log';
 import { machineClock } from '@tocsin/common/time/clock';
 import { quote } from '@tocsin/go/text/quote';
 import { NO_AUDIT_LOG } from '@tocsin/http/server/access/audit-log';
-import { activateConfig } from '@tocsin/notifier/config/active-config';
-import { buildIntegrations } from '@tocsin/notifier/config/build-integrations.service';
-import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
+import type { NotifierConfig } from '@tocsin/notifier/config';
 import {
+  activateConfig,
+  buildIntegrations,
   describeUnknownIntegration,
+  NO_TIMELINE,
+  TestNotificationsService,
   type TestRequest,
-} from '@tocsin/notifier/insights/receiver-health/test-notification';
-import { TestNotificationsService } from '@tocsin/notifier/insights/receiver-health/test-notifications.service';
-import { NO_TIMELINE } from '@tocsin/notifier/storage/timeline/timeline-event';
+} from '@tocsin/notifier/receivers';
 import { HTTP_OPTIONS } from '../client/call-api';
 import { UsageError } from '../command-line/command';
 

@@ -4,20 +4,18 @@ import { describeError } from '@tocsin/common/log/log';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { type Labels, formatLabelSet } from '@tocsin/labels/label-set';
 import {
+  type ActualGroup,
+  type ActualRouteNotification,
+  type Difference,
+  type ExpectedGroup,
+  type ExpectedRouteNotification,
   findDifferences,
   hasDifferences,
-  type ActualGroup,
-  type ActualNotification,
-  type Difference,
-  type RouteTestDifferences,
-} from '@tocsin/notifier/insights/explain/route-tests/route-test';
-import {
+  loadYamlFile,
   parseRouteTests,
-  type ExpectedGroup,
-  type ExpectedNotification,
-} from '@tocsin/notifier/insights/explain/route-tests/route-test.schema';
-import { runRouteTest } from '@tocsin/notifier/insights/explain/route-tests/run-route-test.service';
-import { loadYamlFile } from '@tocsin/notifier/insights/explain/yaml-file.loader';
+  type RouteTestDifferences,
+  runRouteTest,
+} from '@tocsin/notifier/simulation';
 import { type Console, requireOk, type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
 import { loadLocalConfig } from '../options/local-config';
@@ -95,7 +93,7 @@ function groupText({ receiver, labels, alerts }: ExpectedGroup | ActualGroup): s
   return [receiver ?? 'any receiver', groupLabels, alertsText(alerts)].join('  ');
 }
 
-function notificationText(notification: ExpectedNotification | ActualNotification, startMs: number): string {
+function notificationText(notification: ExpectedRouteNotification | ActualRouteNotification, startMs: number): string {
   const { atMs, receiver, status, reason, alerts } = notification;
   const at = atMs === undefined ? 'any time' : formatPrometheusDuration(Math.max(0, atMs - startMs));
   const parts = [at, receiver ?? 'any receiver', status ?? 'any status', alertsText(alerts)];

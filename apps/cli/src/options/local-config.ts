@@ -1,6 +1,5 @@
-import type { ExpressionLanguage } from '@tocsin/evaluator/rules/check-rule-file';
-import type { ConfigOptions } from '@tocsin/notifier/config/config.loader';
-import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
+import type { ExpressionLanguage } from '@tocsin/evaluator/rules';
+import type { ConfigOptions, NotifierConfig } from '@tocsin/notifier/config';
 import { UsageError } from '../command-line/command';
 import { type Flag, optIn, text } from '../command-line/flag';
 import type { FlagValues } from '../command-line/parse-flags';
@@ -45,7 +44,7 @@ export function readConfigOptions(
 
 /** Loads an alertmanager.yml in this process. Throws a `UsageError` that lists all errors in the file. */
 export async function loadLocalConfig(file: string, flags: FlagValues): Promise<NotifierConfig> {
-  const { loadConfig } = await import('@tocsin/notifier/config/config.loader');
+  const { loadConfig } = await import('@tocsin/notifier/config');
   const { formatFindings: findingLines } = await import('@tocsin/config/yaml-document');
   const loaded = await loadConfig(file, { matcherMode: 'fallback', ...readConfigOptions(flags) });
   if (!loaded.ok) throw new UsageError(findingLines(file, loaded.findings));

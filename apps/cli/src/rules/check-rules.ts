@@ -1,22 +1,24 @@
 import { describeError } from '@tocsin/common/log/log';
 import { runToCompletion } from '@tocsin/common/time/slices';
 import { type ExtractedConfigText, extractTexts } from '@tocsin/config/manifests';
-import type { Datasource } from '@tocsin/evaluator/datasource/datasource';
-import type { ExpressionLanguage } from '@tocsin/evaluator/rules/check-rule-file';
 import {
+  type Datasource,
   describeDuplicateRules,
+  type ExpressionLanguage,
+  extractRuleTexts,
   findDuplicatesAcrossFiles,
+  findUnknownSeries,
+  formatRuleFinding,
   lintRule,
   type LocatedRule,
   locateRules,
+  readRuleFile,
+  readRuleText,
   RULE_LINTS,
   RULE_MISTAKES,
   type RuleLint,
-} from '@tocsin/evaluator/rules/lint-rules';
-import { formatRuleFinding, extractRuleTexts } from '@tocsin/evaluator/rules/parse-rule-files';
-import { readRuleFile } from '@tocsin/evaluator/rules/read-rule-file';
-import { readRuleText, type RuleText } from '@tocsin/evaluator/rules/rule-texts.loader';
-import { findUnknownSeries } from '@tocsin/evaluator/rules/unknown-series.service';
+  type RuleText,
+} from '@tocsin/evaluator/rules';
 import { toFailure } from '@tocsin/go/failure';
 import type { LabelNameMode } from '@tocsin/labels/label-set';
 import { HTTP_OPTIONS } from '../client/call-api';
@@ -57,8 +59,7 @@ export const checkRules: RunCommand = async (flags, files, console) => {
 async function openDatasource(flags: FlagValues) {
   const options = readDatasourceOptions(flags);
   if (options === null) return null;
-  const { DatasourceServers } = await import('@tocsin/evaluator/datasource/datasource-servers.client');
-  const { PrometheusClient } = await import('@tocsin/evaluator/datasource/prometheus.client');
+  const { DatasourceServers, PrometheusClient } = await import('@tocsin/evaluator/replay');
   return new PrometheusClient(new DatasourceServers(options, HTTP_OPTIONS));
 }
 

@@ -1,7 +1,7 @@
 import type { Rule, RuleEvaluation, RuleEvaluations, RuleGroup, Rules, TriedRule } from '@tocsin/api/rules';
 import { formatCount, joinShown } from '@tocsin/common/format-count';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
-import { formatSeries } from '@tocsin/evaluator/datasource/datasource';
+import { formatSeries } from '@tocsin/evaluator/formatting';
 import type { TextMap, ValueMap } from '@tocsin/go/maps';
 import { formatLabelSet } from '@tocsin/labels/label-set';
 import { callEvaluator } from '../client/call-api';

@@ -1,19 +1,15 @@
 import { dirname, resolve } from 'node:path';
 import { didYouMean } from '@tocsin/common/errors/input-errors';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
-import {
-  getLastEvalTimeMs,
-  type RuleTest,
-  type RuleTestFile,
-} from '@tocsin/evaluator/dry-runs/rule-tests/rule-test.schema';
+import { getLastEvalTimeMs, type RuleTest, type RuleTestFile } from '@tocsin/evaluator/rule-tests';
 import { quote } from '@tocsin/go/text/quote';
 import { type Labels, formatLabelSet } from '@tocsin/labels/label-set';
 import type {
   ActualNotification,
   ExpectedNotification,
   NotificationDifference,
-} from '@tocsin/notifier/insights/explain/notification-tests/notification-test';
-import type { Scenario } from '@tocsin/notifier/insights/explain/simulation/simulation';
+  Scenario,
+} from '@tocsin/notifier/simulation';
 import type { AlertsMessage } from '@tocsin/state/queue/alerts.queue';
 import { UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
@@ -44,10 +40,7 @@ export async function openNotificationTester(
     },
   );
   if (typeof config === 'string') return async () => [config];
-  const { simulateNotifications } =
-    await import('@tocsin/notifier/insights/explain/notification-tests/simulate-notifications.service');
-  const { findNotificationDifferences } =
-    await import('@tocsin/notifier/insights/explain/notification-tests/notification-test');
+  const { simulateNotifications, findNotificationDifferences } = await import('@tocsin/notifier/simulation');
   const receivers = config.receivers.map(({ name }) => name);
   return async (test, sent) => {
     if (test.notifications.length === 0) return [];
@@ -63,7 +56,7 @@ export async function openNotificationTester(
 
 /** Builds a simulation scenario from the sent alerts. It runs until the end of the test's last evaluation interval. */
 async function buildScenario(test: RuleTest, sent: readonly AlertsMessage[], intervalMs: number): Promise<Scenario> {
-  const { toReceivedAlert } = await import('@tocsin/notifier/ingest/evaluator-alerts.service');
+  const { toReceivedAlert } = await import('@tocsin/notifier/simulation');
   const { startMs } = test;
   const endMs = startMs + (Math.floor(getLastEvalTimeMs(test) / intervalMs) + 1) * intervalMs - 1;
   const alerts = sent.flatMap(({ slotMs, alerts }) =>

@@ -1,13 +1,14 @@
 import { writeFile } from 'node:fs/promises';
-import { formatAllSeries } from '@tocsin/evaluator/dry-runs/rule-tests/rule-test-series.store';
-import { formatTestFailure } from '@tocsin/evaluator/dry-runs/rule-tests/rule-test-text';
-import { loadRuleTests, loadTestedRules } from '@tocsin/evaluator/dry-runs/rule-tests/rule-test.loader';
-import type { RuleTest, RuleTestFile } from '@tocsin/evaluator/dry-runs/rule-tests/rule-test.schema';
-import { runRuleTest } from '@tocsin/evaluator/dry-runs/rule-tests/run-rule-test.task';
-import type { ExpressionLanguage } from '@tocsin/evaluator/rules/check-rule-file';
-import type { LoadedRules } from '@tocsin/evaluator/rules/parse-rule-files';
-import type { RuleGroup } from '@tocsin/evaluator/rules/rule-group';
-import { loadRuleTemplates } from '@tocsin/evaluator/rules/rule-texts.loader';
+import {
+  formatAllSeries,
+  formatTestFailure,
+  loadRuleTests,
+  loadTestedRules,
+  type RuleTest,
+  type RuleTestFile,
+  runRuleTest,
+} from '@tocsin/evaluator/rule-tests';
+import { type ExpressionLanguage, type LoadedRules, loadRuleTemplates, type RuleGroup } from '@tocsin/evaluator/rules';
 import { matchString } from '@tocsin/go/text/regex';
 import { HTTP_OPTIONS } from '../client/call-api';
 import { type Console, requireOk, type RunCommand, UsageError } from '../command-line/command';

@@ -16,8 +16,8 @@ export function createAdminApi(
   if (!flags.isOn('web.enable-admin-api')) return null;
   return {
     async *readEvaluatorState() {
-      const { readPushedGroups } = await import('@tocsin/metrics/pushing/pushed-group-snapshot.store');
-      const { readRuleStates } = await import('@tocsin/evaluator/state/rule-state-snapshot.store');
+      const { readPushedGroups } = await import('@tocsin/metrics/backup');
+      const { readRuleStates } = await import('@tocsin/evaluator/backup');
       yield* readPushedGroups(backend, async () => (await metrics)?.listPushedGroups() ?? []);
       yield* readRuleStates(backend);
     },

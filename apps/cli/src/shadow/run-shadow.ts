@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import { machineClock } from '@tocsin/common/time/clock';
-import { AlertmanagerClient, type Replica } from '@tocsin/notifier/insights/shadow/alertmanager.client';
-import { connectShadow } from '@tocsin/notifier/insights/shadow/connect-shadow.service';
+import { AlertmanagerClient, connectShadow, type Replica } from '@tocsin/notifier/shadow';
 import { openClient, toTarget } from '../client/call-api';
 import { type Console, requireOk, UsageError } from '../command-line/command';
 import type { Flag } from '../command-line/flag';

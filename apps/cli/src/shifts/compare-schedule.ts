@@ -1,8 +1,12 @@
 import { unique } from '@tocsin/common/collections';
 import { runToCompletion } from '@tocsin/common/time/slices';
-import type { EscalationStep } from '@tocsin/notifier/on-call/policies/escalation-policy';
-import { findPersonOnCall, listShifts, type Schedule } from '@tocsin/notifier/on-call/schedules/schedule';
-import { findShiftIndex } from '@tocsin/notifier/on-call/schedules/shift';
+import {
+  type EscalationStep,
+  findPersonOnCall,
+  findShiftIndex,
+  listShifts,
+  type Schedule,
+} from '@tocsin/notifier/config';
 
 /** A shift of the calendar. Times are epoch ms, and the end is exclusive. */
 export interface CalendarShift {

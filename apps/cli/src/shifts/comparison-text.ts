@@ -2,7 +2,7 @@ import { sumBy } from '@tocsin/common/collections';
 import { formatCount } from '@tocsin/common/format-count';
 import { localToEpochMs, toLocalMs } from '@tocsin/common/time/local-time';
 import type { Zone } from '@tocsin/go/time/zone';
-import { formatInZone, type Schedule } from '@tocsin/notifier/on-call/schedules/schedule';
+import { formatInZone, type Schedule } from '@tocsin/notifier/config';
 import { formatTableTime } from '../command-line/local-time';
 import { formatTable } from '../command-line/text-output';
 import { type CalendarShift, type Difference, hasWrongPerson } from './compare-schedule';

@@ -1,7 +1,7 @@
 import type { Schedule, Schedules, Shift } from '@tocsin/api/receivers';
 import { didYouMean } from '@tocsin/common/errors/input-errors';
 import { parseWrittenTime } from '@tocsin/common/time/written-time';
-import { getZone } from '@tocsin/notifier/suppression/time-intervals/time-interval';
+import { getZone } from '@tocsin/notifier/formatting';
 import { callNotifier } from '../client/call-api';
 import { type RunCommand, UsageError } from '../command-line/command';
 import { formatTableTime } from '../command-line/local-time';

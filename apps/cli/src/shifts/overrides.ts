@@ -1,7 +1,7 @@
 import type { AddedOverride, NewOverride, Override, OverrideEffect, Overrides } from '@tocsin/api/overrides';
 import { parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { LOCAL, type Zone } from '@tocsin/go/time/zone';
-import { getZone } from '@tocsin/notifier/suppression/time-intervals/time-interval';
+import { getZone } from '@tocsin/notifier/formatting';
 import { callNotifier } from '../client/call-api';
 import { readActor, requireActor } from '../command-line/arguments';
 import { type Console, type RunCommand, UsageError } from '../command-line/command';

@@ -8,7 +8,7 @@ import { DAY_MS, MINUTE_MS } from '@tocsin/common/time/units';
 import { decodeFileText } from '@tocsin/config/file-text';
 import { quote } from '@tocsin/go/text/quote';
 import { loadZone, type Zone } from '@tocsin/go/time/zone';
-import { getZone } from '@tocsin/notifier/suppression/time-intervals/time-interval';
+import { getZone } from '@tocsin/notifier/formatting';
 import type { EventInstance, ParameterValue, VEvent } from 'node-ical';
 import { UsageError } from '../command-line/command';
 import { describeInput, STANDARD_INPUT } from '../command-line/read-input';

@@ -18,7 +18,7 @@ import {
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { matcherToApi } from '@tocsin/labels/matchers/api-matcher';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
-import { getZone } from '@tocsin/notifier/suppression/time-intervals/time-interval';
+import { getZone } from '@tocsin/notifier/formatting';
 
 /** The file that `tocsin silence apply` reads. */
 export interface SilencesFile {
