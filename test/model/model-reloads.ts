@@ -4,7 +4,6 @@ import type { ActiveConfig } from '@tocsin/notifier/config/active-config';
 import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
 import { ConfigActivationService } from '@tocsin/notifier/config/reload/config-activation.service';
 import { ConfigReloadService } from '@tocsin/notifier/config/reload/config-reload.service';
-import { PrepareConfigService } from '@tocsin/notifier/config/reload/prepare-config.service';
 import { ReloadReportService } from '@tocsin/notifier/config/reload/reload-report.service';
 import { RemovedGroupsService } from '@tocsin/notifier/config/reload/removed-groups.service';
 import { RetireGroupsService } from '@tocsin/notifier/config/reload/retire-groups.service';
@@ -52,10 +51,8 @@ export class ModelReloads {
     this.usedConfigs = usedConfigs;
     this.inFile = active.config;
     this.reloader = new ConfigReloadService(
-      new PrepareConfigService(
-        { load: async () => ({ ok: true, config: this.inFile }), buildIntegrations: async () => active.integrations },
-        { guard: null, file: null },
-      ),
+      { load: async () => ({ ok: true, config: this.inFile }), buildIntegrations: async () => active.integrations },
+      { guard: null, file: null },
       active,
       activation,
       usedConfigs,

@@ -1,12 +1,15 @@
 import { Injectable } from '@nestjs/common';
 import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
+import { ImportAlertmanagerService } from '../admin/import/import-alertmanager.service';
+import { ImportHoldService } from '../admin/import/import-hold.service';
+import { StateReadiness } from '../cluster/state-readiness.service';
+import { ConfigSyncService } from '../config/reload/config-sync.service';
 import { EarlyFlushesService } from '../dispatch/flush/early-flushes.service';
 import { GroupTimersService } from '../dispatch/group-timers.service';
+import { LinkKeyService } from '../on-call/actions/link-key.store';
 import { DowntimeRecoveryService } from '../storage/alerts/downtime-recovery.service';
-import { ImportHoldService } from '../admin/import/import-hold.service';
-import { LoadStateService } from './load-state.service';
+import { StateConnection } from '../storage/connection/state-connection';
 import { StartAnnouncementService } from './start-announcement.service';
-import { StateReadiness } from '../cluster/state-readiness.service';
 
 /**
  * Does everything that must happen before the notifier serves `/api/v2` and flushes groups.
@@ -17,7 +20,10 @@ import { StateReadiness } from '../cluster/state-readiness.service';
 @Injectable()
 export class RestoreStateService {
   constructor(
-    private readonly loading: LoadStateService,
+    private readonly importState: ImportAlertmanagerService,
+    private readonly linkKey: LinkKeyService,
+    private readonly configSync: ConfigSyncService,
+    private readonly connection: StateConnection,
     private readonly importHold: ImportHoldService,
     private readonly timers: GroupTimersService,
     private readonly earlyFlushes: EarlyFlushesService,
@@ -28,7 +34,11 @@ export class RestoreStateService {
 
   @OnStart('state')
   async restore(): Promise<void> {
-    await this.loading.load();
+    await this.importState.run();
+    await this.linkKey.read();
+    // Redis may have lost the key that signs links during an outage. Reading the key stores it again if it is missing.
+    this.connection.onSwitch(() => void this.linkKey.read());
+    await this.configSync.restore();
     await this.timers.start();
     await this.earlyFlushes.rememberAll();
     await this.downtimeRecovery.start();

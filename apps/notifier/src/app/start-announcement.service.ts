@@ -1,14 +1,16 @@
 import { Injectable } from '@nestjs/common';
 import type { NotifierDetail } from '@tocsin/api/timeline';
-import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
+import { LifecycleService, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
+import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { Platform } from '@tocsin/state/instance/platform';
+import { StatePorts } from '../cluster/ports/state-ports';
+import { ActiveConfig } from '../config/active-config';
 import { StateConnection } from '../storage/connection/state-connection';
 import { Timeline } from '../storage/timeline/timeline-event';
-import { InstanceDetailsService } from './instance-details.service';
-import { StateSummaryService } from './state-summary.service';
 import { OpenPorts } from '../web/server/open-ports.client';
+import { InstanceDetailsService } from './instance-details.service';
 
 /**
  * Tells the timeline, the log, and the other notifiers that this notifier has started. Tells the timeline when it
@@ -20,7 +22,10 @@ export class StartAnnouncementService {
 
   constructor(
     private readonly platform: Platform,
-    private readonly summary: StateSummaryService,
+    private readonly state: StatePorts,
+    private readonly active: ActiveConfig,
+    private readonly lifecycle: LifecycleService,
+    private readonly log: Log,
     private readonly connection: StateConnection,
     private readonly details: InstanceDetailsService,
     private readonly ports: OpenPorts,
@@ -35,7 +40,7 @@ export class StartAnnouncementService {
   async announce(downSinceMs: number | null): Promise<void> {
     this.hasStarted = true;
     this.record('started', downSinceMs === null ? '' : `; none was running since ${formatRfc3339Millis(downSinceMs)}`);
-    this.summary.logRestored();
+    this.logRestored();
     await this.connection.join(this.ports.address, () => this.details.read());
   }
 
@@ -49,5 +54,14 @@ export class StartAnnouncementService {
     const message = `notifier ${instance} ${change}${more}`;
     const detail = { notifier: change, instance } satisfies NotifierDetail;
     this.timeline.record({ atMs: this.clock.nowMs(), kind: 'system', message, detail });
+  }
+
+  private logRestored(): void {
+    this.log.info('State restored', {
+      alerts: this.state.alertStore.alerts.size,
+      silences: this.state.silences.size,
+      groups: [...this.active.groups.groups()].length,
+      durationMs: this.clock.nowMs() - this.lifecycle.startedAtMs,
+    });
   }
 }

@@ -4,7 +4,6 @@ import { ReloadModule } from '../../config/reload/reload.module';
 import { OnCallModule } from '../../on-call/on-call.module';
 import { SilencesModule } from '../../suppression/silences/silences.module';
 import { ReadinessModule } from '../../cluster/readiness.module';
-import { AdministrationSnapshotService } from './administration-snapshot.service';
 import { NotificationLogSnapshotService } from './notification-log-snapshot.service';
 import { NotifierSnapshotService } from './notifier-snapshot.service';
 
@@ -12,10 +11,6 @@ import { NotifierSnapshotService } from './notifier-snapshot.service';
 @Module({
   imports: [OnCallModule, ReadinessModule, ReloadModule, SilencesModule],
   controllers: [SnapshotController],
-  providers: [
-    AdministrationSnapshotService,
-    NotificationLogSnapshotService,
-    { provide: SnapshotSource, useClass: NotifierSnapshotService },
-  ],
+  providers: [NotificationLogSnapshotService, { provide: SnapshotSource, useClass: NotifierSnapshotService }],
 })
 export class BackupModule {}

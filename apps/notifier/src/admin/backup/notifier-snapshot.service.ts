@@ -2,11 +2,14 @@ import { Injectable } from '@nestjs/common';
 import { Clock } from '@tocsin/common/time/clock';
 import type { SnapshotEntry } from '@tocsin/state/backup/snapshot';
 import type { SnapshotSource } from '@tocsin/state/backup/snapshot.controller';
-import { StateConnection } from '../../storage/connection/state-connection';
-import { LastMatches } from '../../suppression/silences/last-matches.service';
 import { StatePorts } from '../../cluster/ports/state-ports';
 import { StateReadiness } from '../../cluster/state-readiness.service';
-import { AdministrationSnapshotService } from './administration-snapshot.service';
+import { UsedConfigs } from '../../config/reload/used-configs.store';
+import { LinkKeyService } from '../../on-call/actions/link-key.store';
+import { StateConnection } from '../../storage/connection/state-connection';
+import { decodeEvent } from '../../storage/timeline/timeline-store';
+import { LastMatches } from '../../suppression/silences/last-matches.service';
+import { AuditStore } from '../audit/audit.store';
 import { NotificationLogSnapshotService } from './notification-log-snapshot.service';
 import { HEARTBEAT, toAlertEntry } from './notifier-entries';
 
@@ -20,7 +23,9 @@ export class NotifierSnapshotService implements SnapshotSource {
     private readonly ports: StatePorts,
     private readonly connection: StateConnection,
     private readonly readiness: StateReadiness,
-    private readonly administration: AdministrationSnapshotService,
+    private readonly linkKey: LinkKeyService,
+    private readonly usedConfigs: UsedConfigs,
+    private readonly audit: AuditStore,
     private readonly notificationLog: NotificationLogSnapshotService,
     private readonly lastMatches: LastMatches,
     private readonly clock: Clock,
@@ -43,7 +48,7 @@ export class NotifierSnapshotService implements SnapshotSource {
     const phaseSinceMs = this.connection.status()?.sinceMs;
     const heartbeatMs = (await this.ports.liveness.lastBeatMs()) ?? this.clock.nowMs();
     yield [HEARTBEAT, String(heartbeatMs)];
-    yield* this.administration.readEntries();
+    yield* this.readAdministration();
     yield* this.notificationLog.readEntries();
     for (const [id, atMs] of await this.lastMatches.all()) yield ['silence-match', id, String(atMs)];
 
@@ -56,5 +61,21 @@ export class NotifierSnapshotService implements SnapshotSource {
       for (const row of rows) yield ['row', kind.table, kind.idOf(row), kind.encode(row)];
     }
     for (const alert of alerts) yield toAlertEntry(alert);
+  }
+
+  /** Yields the signing key, the route IDs, and the audit log. Throws if a store can't be read. */
+  private async *readAdministration(): AsyncGenerator<SnapshotEntry> {
+    await this.linkKey.read();
+    const key = this.linkKey.current();
+    if (key === null) throw new Error('the signing key cannot be read');
+    yield ['link-key', key];
+    for (const config of await this.usedConfigs.all()) yield ['used-config', JSON.stringify(config)];
+
+    for await (const batches of this.audit.batchesOldestFirst()) {
+      for (const line of batches.flatMap(({ text }) => text.split('\n'))) {
+        // A restore would reject the whole backup because of a corrupt line.
+        if (decodeEvent(line)?.detail !== undefined) yield ['audit', line];
+      }
+    }
   }
 }

@@ -3,16 +3,27 @@ import { ConfigReloader } from '@tocsin/common/lifecycle/config-reloader';
 import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { describeError } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
+import { type Failure, toFailure } from '@tocsin/go/failure';
 import type { Reloader } from '@tocsin/http/server/base.controller';
 import { applyOverrides } from '../../on-call/shifts/live-override';
+import type { IntegrationRegistry } from '../../receivers/configured.integration';
 import { ActiveConfig } from '../active-config';
-import type { LoadResult } from '../config-source.service';
+import { ConfigSource, type LoadResult } from '../config-source.service';
+import type { NotifierConfig } from '../notifier-config';
+import { WebAccess } from '../web-access.service';
 import { ConfigActivationService } from './config-activation.service';
-import { PrepareConfigService, type PreparedConfig } from './prepare-config.service';
 import { ReloadEffectsService } from './reload-effects.service';
 import { ReloadReportService } from './reload-report.service';
 import { findRemovedByReload, type ReplacedConfig } from './removed-by-reload';
 import { UsedConfigsService } from './used-configs.service';
+
+/** A configuration that is ready to replace the running one. */
+interface PreparedConfig {
+  readonly ok: true;
+  readonly config: NotifierConfig;
+  readonly integrations: IntegrationRegistry;
+  readonly applyAccessFile: (() => void) | undefined;
+}
 
 /** Replaces the running configuration atomically, after all steps that can fail have succeeded. */
 @Injectable()
@@ -21,7 +32,8 @@ export class ConfigReloadService implements Reloader {
   private lastChange: Promise<unknown> = Promise.resolve();
 
   constructor(
-    private readonly preparation: PrepareConfigService,
+    private readonly source: ConfigSource,
+    private readonly access: WebAccess,
     private readonly active: ActiveConfig,
     private readonly activation: ConfigActivationService,
     private readonly usedConfigs: UsedConfigsService,
@@ -51,9 +63,21 @@ export class ConfigReloadService implements Reloader {
   }
 
   private async reloadOnce(): Promise<LoadResult> {
-    const loaded = await this.preparation.prepare();
+    const loaded = await this.prepare();
     if (!loaded.ok) return this.failed(loaded.error);
     return this.runExclusively(() => this.replace(loaded));
+  }
+
+  /** Reads the files and builds their integrations, or returns why they can't be used. Never throws. */
+  private async prepare(): Promise<PreparedConfig | Failure> {
+    try {
+      const loaded = await this.source.load();
+      if (!loaded.ok) return loaded;
+      const applyAccessFile = this.access.file?.prepareReload();
+      return { ...loaded, applyAccessFile, integrations: await this.source.buildIntegrations(loaded.config) };
+    } catch (error) {
+      return toFailure(describeError(error));
+    }
   }
 
   private async replace(loaded: PreparedConfig): Promise<LoadResult> {

@@ -13,7 +13,6 @@ import type { ConfigSource } from '../config-source.service';
 import type { NotifierConfig } from '../notifier-config';
 import { ConfigActivationService } from './config-activation.service';
 import { ConfigReloadService } from './config-reload.service';
-import { PrepareConfigService } from './prepare-config.service';
 import { ReloadReportService } from './reload-report.service';
 
 const configOf = (hash: number) => aNotifierConfig({ hash, routes: buildRouteTree(aRoute({ receiver: `r${hash}` })) });
@@ -41,10 +40,8 @@ function open(load: ConfigSource['load']): ConfigReloadService {
   const carryOver = { carryOver: async () => undefined } as never;
   const metrics = { configLoaded: () => undefined, configReloadFailed: () => void failures++ } as never;
   return new ConfigReloadService(
-    new PrepareConfigService(
-      { load, buildIntegrations: async () => new IntegrationRegistry([]) },
-      { guard: null, file: null },
-    ),
+    { load, buildIntegrations: async () => new IntegrationRegistry([]) },
+    { guard: null, file: null },
     active,
     new ConfigActivationService({ restartTimersOnReload: true }, active, alertStore, queue, carryOver, timers),
     { withKeptIds: async (config: NotifierConfig) => config, reloaded: () => undefined } as never,

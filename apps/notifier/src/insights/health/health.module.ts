@@ -7,7 +7,6 @@ import { IngestModule } from '../../ingest/ingest.module';
 import { SendersModule } from '../../ingest/senders/senders.module';
 import { LinksModule } from '../../on-call/actions/links.module';
 import { TimelineModule } from '../../storage/timeline/timeline.module';
-import { ConfigFilesService } from './config-files.service';
 import { DeliveryFactsService } from './delivery-facts.service';
 import { EvaluatorFactsService } from './evaluator-facts.service';
 import { EvaluatorStatusService } from './evaluator-status.service';
@@ -32,7 +31,6 @@ import { UnloadedChangesService } from './unloaded-changes.service';
   ],
   controllers: [HealthController],
   providers: [
-    ConfigFilesService,
     DeliveryFactsService,
     EvaluatorFactsService,
     EvaluatorStatusService,

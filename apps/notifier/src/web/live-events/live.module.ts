@@ -5,7 +5,6 @@ import { AcknowledgementsModule } from '../../on-call/acknowledgements/acknowled
 import { OnCallModule } from '../../on-call/on-call.module';
 import { SilencesModule } from '../../suppression/silences/silences.module';
 import { EventsController } from './events.controller';
-import { LiveAlertsService } from './live-alerts.service';
 import { LiveChecksService } from './live-checks.service';
 import { LiveFailuresService } from './live-failures.service';
 import { LiveFeedService } from './live-feed.service';
@@ -15,6 +14,6 @@ import { LiveSourcesService } from './live-sources.service';
 @Module({
   imports: [AcknowledgementsModule, DispatchModule, HealthModule, OnCallModule, SilencesModule],
   controllers: [EventsController],
-  providers: [LiveAlertsService, LiveChecksService, LiveFailuresService, LiveFeedService, LiveSourcesService],
+  providers: [LiveChecksService, LiveFailuresService, LiveFeedService, LiveSourcesService],
 })
 export class LiveModule {}
