@@ -28,7 +28,8 @@ export class EvaluatorAlertsService {
 
   /**
    * Stores the alerts of a message. On a full disk, it succeeds even though the alerts are only in memory. Otherwise,
-   * an evaluator in the same process would keep retrying and stop evaluating rules.
+   * an evaluator in the same process would keep retrying and stop evaluating rules. Throws after any other failure of
+   * the store.
    */
   async process(message: AlertsMessage): Promise<void> {
     // Evaluators split their messages, but merging can make one large again while it waits in the queue.

@@ -14,7 +14,6 @@ import {
   applyFailover,
   applyFailure,
   findAlertsLeavingGroup,
-  getRetryDelayMs,
   decideDeliveryStep,
   setFailover,
 } from './record-transitions';
@@ -356,17 +355,6 @@ describe('a notifier that takes over a notification', () => {
     const failover = { failures: [{ ...failure, notifier: 'broken' }], timeouts: 0 };
     expect(decideDeliveryStep(recordWith({ ...sent, attempts, failover }), to(true), NOW + 20_000).kind).toBe(kind);
   });
-});
-
-describe('getRetryDelayMs', () => {
-  it.each([
-    [1, 0, 250],
-    [1, 0.5, 500],
-    [2, 0.5, 750],
-    [30, 0.5, 60_000],
-  ])('is, after attempt %i with jitter %d, %i ms', (attempts, jitter, ms) =>
-    expect(getRetryDelayMs(attempts, jitter)).toBe(ms),
-  );
 });
 
 describe('findAlertsLeavingGroup', () => {

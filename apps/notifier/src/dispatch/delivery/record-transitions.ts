@@ -1,6 +1,5 @@
 import { unique } from '@tocsin/common/collections';
 import { hasEntries } from '@tocsin/common/records';
-import { getBackoffMs } from '@tocsin/common/time/backoff';
 import type { TextMap } from '@tocsin/go/maps';
 import { labelHash } from '@tocsin/labels/label-hash';
 import { listAlertNames } from '../../receivers/templates/alert-texts';
@@ -35,6 +34,7 @@ import {
 import { inheritFailover } from '../failover/failover';
 import { decideAcknowledgement } from '../flush-steps/notify-of-acknowledgements';
 import { decideNotification, filterOpenAlerts } from '../flush-steps/notify-of-changes';
+import { getRetryDelayMs } from './retries/backoff';
 import { clearUnfinished } from './unfinished-attempts';
 
 /** What to do when a delivery becomes due: send the notification, or only update its record in the notification log. */
@@ -336,15 +336,6 @@ function applyPossibleDelivery(
   const stillFiring = lastNotified.firing.filter((fingerprint) => !ended.has(fingerprint));
   if (open.length === openBefore.length && stillFiring.length === lastNotified.firing.length) return record;
   return { ...record, lastNotified: amendNotification(lastNotified, { firing: stillFiring, open }) };
-}
-
-/**
- * Returns the wait after `attempts` failures: 500 ms, growing by a factor of 1.5 up to 60 s, ±50%. `jitter` is a random
- * number from 0 to 1. Source: Alertmanager's exponential backoff.
- */
-export function getRetryDelayMs(attempts: number, jitter: number): number {
-  const baseMs = getBackoffMs(attempts, { firstMs: 500, maxMs: 60_000, factor: 1.5 });
-  return Math.round(baseMs * (0.5 + jitter));
 }
 
 /** Returns the resolved alerts that leave the group after this delivery, and whether the group is then empty. */

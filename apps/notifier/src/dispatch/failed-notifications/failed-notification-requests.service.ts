@@ -15,7 +15,7 @@ export class FailedNotificationRequestsService {
     private readonly audit: AuditLog,
   ) {}
 
-  /** Retries a receiver's failed notifications, except those of other teams. */
+  /** Retries a receiver's failed notifications, except those of other teams. Throws if storage is unavailable. */
   async retryReceiver(receiver: string, caller: Identity): Promise<RetryResult> {
     const result = await this.failures.retryReceiver(receiver, (id) => this.mayRetry(caller, id));
     const summary = `retried the failed notifications of ${receiver}`;

@@ -56,7 +56,9 @@ export class SendersService {
     return all.filter((sender) => !all.some((other) => isReplacedBy(sender, other, nowMs))).slice(0, MAX_SENDERS);
   }
 
-  /** Removes a sender until it sends again. Returns false if there is no such sender. */
+  /**
+   * Removes a sender until it sends again. Returns false if there is no such sender. Throws if storage is unavailable.
+   */
   async forget(name: string, actor: Actor): Promise<boolean> {
     const isKnown = this.unsavedByName.delete(name) || this.store.get(name) !== undefined;
     if (!isKnown) return false;

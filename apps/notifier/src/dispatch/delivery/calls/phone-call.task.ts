@@ -3,7 +3,7 @@ import { type DeliveryOutcome, getRequestedWaitMs } from '../../../receivers/del
 import { type CallPart, combineCallParts } from './call-content';
 import type { AdmittedDelivery } from '../limits/delivery-gates.service';
 import type { PhoneLine } from './phone-line.task';
-import { getRetryDelayMs } from '../record-transitions';
+import { getRetryDelayMs } from '../retries/backoff';
 
 /** The result of an attempt to place a call. */
 export interface CallResult {

@@ -37,7 +37,10 @@ export class PhoneLine {
     this.partition = toLinePartition(integrationKey);
   }
 
-  /** Counts a call toward the limit, if the limit allows one. Source: the generic cell rate algorithm. */
+  /**
+   * Counts a call toward the limit, if the limit allows one. Source: the generic cell rate algorithm. Throws if storage
+   * is unavailable.
+   */
   async take(): Promise<LineReservation> {
     const { queue, partition, rate, clock } = this;
     const intervalMs = Math.round(1_000 / rate.perSecond);
@@ -51,7 +54,9 @@ export class PhoneLine {
     return { isGranted: result !== 'lost', freeAtMs };
   }
 
-  /** Allows the next call no later than `atMs`. Use it after a call that never rang. */
+  /**
+   * Allows the next call no later than `atMs`. Use it after a call that never rang. Throws if storage is unavailable.
+   */
   async release(atMs: number): Promise<void> {
     await this.queue.arm([{ partition: this.partition, id: LINE_ID, dueMs: atMs, mode: 'earlier' }]);
   }

@@ -10,6 +10,7 @@ export class MicroBatch<Item, Result> {
     private readonly max: number,
   ) {}
 
+  /** Resolves with the item's result. Throws what `run` has thrown for the item's batch. */
   add(item: Item): Promise<Result> {
     return new Promise((resolve, reject) => {
       this.waiting.push({ item, resolve, reject });

@@ -46,7 +46,10 @@ export class SettleDeliveredService {
     private readonly flushQueue: FlushQueue,
   ) {}
 
-  /** Removes the notification's resolved alerts from the group if possible. Call it after recording the delivery. */
+  /**
+   * Removes the notification's resolved alerts from the group if possible. Call it after recording the delivery. Throws
+   * if storage is unavailable.
+   */
   async settle(groupId: string, delivered: PendingNotification, nowMs: number): Promise<void> {
     const { alerts, isGroupEmpty } = findAlertsLeavingGroup(delivered);
     if (alerts.length === 0) return;

@@ -26,7 +26,10 @@ export class DeferredEmailService {
     private readonly clock: Clock,
   ) {}
 
-  /** Makes one retry, and leaves `slot`. A newer email for the group aborts the retry. */
+  /**
+   * Makes one retry, and leaves `slot`. A newer email for the group aborts the retry. A failure is returned, not
+   * thrown.
+   */
   async retry(
     slot: AdmittedDelivery,
     { claimed, deferred, delivery }: Plan<'retry recipients'>,

@@ -16,7 +16,7 @@ import {
   withoutDeferred,
 } from '../../../storage/notifications/notification-record';
 import type { ClaimedDelivery, Plan } from '../delivery-plan';
-import { getRetryDelayMs } from '../record-transitions';
+import { getRetryDelayMs } from './backoff';
 
 const FIRST_RETRY_MS = 500;
 

@@ -8,6 +8,7 @@ export class DeliveryAttempts {
 
   constructor(private readonly clock: Pick<Clock, 'setTimer'>) {}
 
+  /** Makes one attempt. A failure, including a timeout or a cancellation, is returned, not thrown. */
   async run(
     integration: Integration,
     notification: Notification,
