@@ -1,9 +1,11 @@
+import { globSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { silenceOf } from '../../saved-state/scenario';
 import { getAlerts, postAlerts } from '../../support/alertmanager-api';
 import { anAlert, toResolved } from '../../support/alerts';
 import { webhookConfig } from '../../support/configs';
 import { FakeQueryApi } from '../../support/fake-query-api';
+import { RunningProcess } from '../../support/process';
 import { startRedis } from '../../support/redis';
 import { buildRelease, LAST_RELEASE } from '../../support/released-program';
 import { Started } from '../../support/started';
@@ -19,7 +21,7 @@ const GROUP_INTERVAL_MS = 1_000;
 const BUILD_LIMIT_MS = 900_000;
 const release = LAST_RELEASE?.version ?? '(skipped: the Git history has no release from 0.5.0 on)';
 
-const RULES = 'groups: [{ name: g, interval: 1s, rules: [{ alert: Down, expr: down, labels: { group: rule } }] }]';
+const RULES = 'groups: [{ name: g, interval: 1s, rules: [{ alert: Down, expr: down }] }]';
 
 const started = new Started();
 let sink: WebhookSink;
@@ -72,6 +74,26 @@ async function expectNotifiedOnce(firing: readonly string[], resolved: readonly 
   );
 }
 
+/** Runs a command of a program, and returns what it printed. Fails the test unless the command succeeds. */
+async function run(program: string, ...args: string[]): Promise<string> {
+  const running = await RunningProcess.spawn({ command: program, args, env: { REDIS_URL: '' } });
+  const { code } = await running.exited;
+  expect(code, running.output).toBe(0);
+  return running.output;
+}
+
+/** Returns the flags in a program's man page by command, each with its default: `--timeout (default 30s)`. */
+async function readFlagsByCommand(program: string): Promise<Map<string, string[]>> {
+  const [, ...sections] = (await run(program, '--help-man')).replaceAll('\\-', '-').split('\n.SS tocsin ');
+  return new Map(
+    sections.map((section) => {
+      const [command = ''] = section.split(/\n| [^a-z]/, 1);
+      const flags = section.matchAll(/^\\fB(-[^=\\]+).*\n.*?( \(default .*\))?$/gm);
+      return [command, Array.from(flags, ([, flag, byDefault = '']) => `${flag}${byDefault}`)];
+    }),
+  );
+}
+
 describe.skipIf(LAST_RELEASE === null)(`with the last release, ${release}`, () => {
   let directory: TempDirectory;
   let released: string;
@@ -86,6 +108,138 @@ describe.skipIf(LAST_RELEASE === null)(`with the last release, ${release}`, () =
     sink = await started.add(WebhookSink.start());
     config = webhookConfig(sink.url, { groupWaitMs: 200, groupIntervalMs: GROUP_INTERVAL_MS });
   }
+
+  it('all commands and flags still exist, with the same defaults', async () => {
+    const before = await readFlagsByCommand(released);
+    const now = await readFlagsByCommand(PROGRAM);
+    expect(before.get('notifier')).toContain('--data.retention (default 120h)');
+    for (const [command, flags] of before) {
+      if (now.has(command)) {
+        expect(now.get(command), command).toEqual(expect.arrayContaining(flags));
+      } else {
+        // The man page leaves out aliases.
+        const help = (await run(PROGRAM, ...command.split(' '), '--help')).replaceAll(/\s+/g, ' ');
+        for (const part of flags.flatMap((flag) => flag.split(' ('))) expect(help, command).toContain(part);
+      }
+    }
+  });
+
+  it.each([
+    ['check config', 'examples/!(demo)/**/{alertmanager,prometheus,tocsin}.yml'],
+    ['check config', 'apps/notifier/**/testdata/good/*.yml'],
+    ['check rules', '{examples/**/rules,apps/evaluator/**/testdata/good/*}.yml'],
+    ['test rules', 'examples/**/rules_test.yml'],
+    ['test routes', 'examples/**/routes_test.yml'],
+  ])("`tocsin %s` accepts the release's %s", async (command, pattern) => {
+    const files = globSync(directory.file(pattern));
+    expect(files).not.toEqual([]);
+    await run(PROGRAM, ...command.split(' '), ...files);
+  });
+
+  it.each(['a directory', 'Redis'])('its backup is restored to %s', async (target) => {
+    await startSink();
+    const old = await started.add(startNotifier({ config, program: released, flags: ['--web.enable-admin-api'] }));
+    const alerts = [alertIn('firing'), alertIn('resolving')];
+    await postAlerts(old.url, alerts);
+    await silence('silenced', old);
+    await waitFor('both notifications', () => sink.accepted.length === 2);
+    // A shutdown waits until the deliveries are recorded, so the backup has them.
+    await old.replaceBy(released);
+    const restored = await started.add(new TempDirectory());
+    const backup = restored.file('tocsin.backup');
+    await run(released, 'backup', backup, `--notifier.url=${old.url}`);
+    await old.kill();
+
+    const redis = target === 'Redis' ? await started.add(startRedis()) : undefined;
+    const flags = redis
+      ? [`--redis.url=${redis.url}`, `--redis.prefix=${redis.prefix}`]
+      : [`--storage.path=${restored.file('data')}`];
+    await run(PROGRAM, 'restore', backup, ...flags);
+    const current = await started.add(startNotifier({ config, directory: restored, ...(redis && { redis }) }));
+    expect(await getAlerts(current.url)).toHaveLength(2);
+    await postAlerts(current.url, alerts);
+    await expectSilenced('silenced', current);
+    await resolve('resolving', current);
+    await expectNotifiedOnce(['firing'], ['resolving']);
+  });
+
+  it(
+    'a rolling upgrade with firing alerts, a pending retry, and an escalation loses and repeats nothing',
+    { timeout: 600_000 },
+    async () => {
+      sink = await started.add(WebhookSink.start());
+      const pager = await started.add(WebhookSink.start());
+      const tickets = await started.add(WebhookSink.start());
+      await tickets.behave({ kind: 'status', status: 503, retryAfter: 1 });
+      // The policy has enough steps to outlast the test, however long the upgrade takes.
+      const steps = Array.from({ length: 120 }, (_, at) => `step${at}`);
+      config = `
+route:
+  receiver: chat
+  group_by: [group]
+  group_wait: 0s
+  group_interval: 1s
+  routes:
+    - { matchers: [group="retried"], receiver: tickets, group_interval: 1h }
+    - { matchers: [group="escalating"], receiver: db }
+receivers:
+  - { name: chat, webhook_configs: [{ url: "${sink.url}" }] }
+  - { name: tickets, webhook_configs: [{ url: "${tickets.url}" }] }
+  - { name: db }
+${steps.map((name) => `  - { name: ${name}, webhook_configs: [{ url: "${pager.url}${name}" }] }`).join('\n')}
+escalation_policies:
+  db:
+    steps:
+${steps.map((name, at) => `      - { after: ${at * 5}s, notify: [receiver: ${name}] }`).join('\n')}
+`;
+      const redis = await started.add(startRedis());
+      const datasource = await started.add(FakeQueryApi.start());
+      const firing = new Set(['before', 'retried', 'escalating']);
+      datasource.setResults(() => [...firing].map((group) => ({ labels: { group }, value: 1 })));
+      const ruleFile = directory.write('upgrade-rules.yml', RULES);
+      const old = { redis, program: released, startLimitMs: 120_000 };
+      const notifier = { ...old, config, flags: ['--web.external-url=http://tocsin.example.org'] };
+      const evaluator = { ...old, ruleFile, datasourceUrl: datasource.url };
+      const cluster = {
+        notifier1: await started.add(startNotifier(notifier)),
+        evaluator1: await started.add(startEvaluator(evaluator)),
+        notifier2: await started.add(startNotifier(notifier)),
+        evaluator2: await started.add(startEvaluator(evaluator)),
+      };
+      const listSteps = (status: string) =>
+        pager.arrivals
+          .filter(({ body }) => body.status === status)
+          .map(({ path }) => path.slice(1))
+          .sort();
+      await waitFor('a request to each receiver', () =>
+        [sink, pager, tickets].every(({ arrivals }) => arrivals.length > 0),
+      );
+
+      // While each process is replaced, one more alert fires. Each mix of versions then runs a step of the escalation.
+      for (const [name, member] of Object.entries(cluster)) {
+        firing.add(name);
+        await member.replaceBy(PROGRAM);
+        const pages = pager.arrivals.length;
+        await waitFor(`notifications after ${name}`, () => notified(name).length > 0 && pager.arrivals.length > pages);
+      }
+      await tickets.behave({ kind: 'accept' });
+      await waitFor('the retry', () => tickets.accepted.length > 0, { limitMs: 180_000 });
+      const groups = ['before', ...Object.keys(cluster)];
+      await expectNotifiedOnce(groups, []);
+
+      firing.clear();
+      await waitFor('the resolved notifications', () => groups.every((group) => notified(group).length > 1));
+      await waitFor(
+        'the end of the escalation',
+        () => listSteps('resolved').length >= new Set(listSteps('firing')).size,
+      );
+      await expectNotifiedOnce([], groups);
+      expect(listSteps('firing')).toEqual(steps.slice(0, listSteps('firing').length).sort());
+      expect(listSteps('resolved')).toEqual(listSteps('firing'));
+      expect(tickets.accepted.map((arrival) => gist(arrival))).toEqual(['firing Down']);
+      expect(new Set(tickets.arrivals.map(({ idempotencyKey }) => idempotencyKey)).size).toBe(1);
+    },
+  );
 
   it('two notifiers on a Redis are upgraded one after the other, and rolled back', async () => {
     await startSink();
@@ -148,7 +302,7 @@ escalation_policies:
     await startSink();
     const redis = await started.add(startRedis());
     const datasource = await started.add(FakeQueryApi.start());
-    datasource.setResults(() => [{ labels: {}, value: 1 }]);
+    datasource.setResults(() => [{ labels: { group: 'rule' }, value: 1 }]);
     const [notifier, evaluator] = old === 'notifier' ? [released, PROGRAM] : [PROGRAM, released];
     await started.add(startNotifier({ config, redis, program: notifier }));
     const evaluating = { rules: RULES, datasourceUrl: datasource.url, redis, program: evaluator };
