@@ -10,7 +10,7 @@ import { type Answers, readAnswers } from '../saved-state/answers';
 import { SLACK_ANSWER } from '../saved-state/fake-receivers';
 import { RELEASES } from '../saved-state/releases';
 import { type Mode, SavedState } from '../saved-state/saved-state';
-import { alertOf, seriesOf } from '../saved-state/scenario';
+import { alertOf, IDEMPOTENCY_HEADER, seriesOf, silenceOf } from '../saved-state/scenario';
 
 const started = new Started();
 afterEach(() => started.stopAll());
@@ -91,6 +91,9 @@ describe.each(MODES)('state of version 0.4.0, %s', (mode) => {
 });
 
 describe.each(inAllModes(RELEASES))('state of release %s, %s', (version, mode) => {
+  const unfinished = mode === 'redis' && version !== '0.5.0' ? ['firing Unfinished a'] : [];
+  const stillDue = [...queuedIn(mode), ...unfinished, 'firing Pending a'];
+
   it('is loaded completely', async () => {
     const state = await SavedState.load(started, version, mode);
     const notifier = await state.startNotifier();
@@ -102,7 +105,7 @@ describe.each(inAllModes(RELEASES))('state of release %s, %s', (version, mode) =
     const state = await SavedState.load(started, version, mode);
     const { clock, receivers } = state;
     const url = await state.startNotifier();
-    const expected = [...queuedIn(mode), 'firing Pending a'];
+    const expected = [...stillDue];
     await notified(state, expected);
 
     const ends = [
@@ -160,13 +163,43 @@ describe.each(inAllModes(RELEASES))('state of release %s, %s', (version, mode) =
 
     results.delete('firing');
     const queuedEnds = queuedIn(mode).map((line) => line.replace('firing', 'resolved'));
-    await notified(state, [...queuedIn(mode), ...queuedEnds, 'firing Pending a', 'resolved RuleFiring a']);
+    await notified(state, [...stillDue, ...queuedEnds, 'resolved RuleFiring a']);
     const [oldest = Buffer.alloc(0)] = state.receivers.bodies('/write');
     expect(readRequest(oldest)[0]?.samples[0]?.atMs).toBeLessThan(state.answers.recordedAtMs);
 
     expect(await state.newFields()).toEqual([]);
   });
 });
+
+describe.each(inAllModes(RELEASES.filter((version) => version !== '0.5.0')))(
+  'state of release %s, %s',
+  (version, mode) => {
+    it('keeps its deferred email, rejected address, failed request, and idempotency key', async () => {
+      const state = await SavedState.load(started, version, mode);
+      const { answers, clock, receivers } = state;
+      const url = await state.startNotifier();
+      const read = async (path: string, init?: RequestInit) => (await fetch(`${url}/api/${path}`, init)).json();
+      const post = (path: string, body: object, headers = {}) =>
+        read(path, {
+          method: 'POST',
+          headers: { 'content-type': 'application/json', ...headers },
+          body: JSON.stringify(body),
+        });
+
+      await waitFor('the deferred email', () => receivers.smtp.mails.length > 0);
+      expect(receivers.smtp.only.to).toEqual(['gray@x.org']);
+      const explanation = await post('tocsin/v1/explain', { labels: { alertname: 'Email', instance: 'a' } });
+      expect(JSON.stringify(explanation)).toMatch(/did not accept.*gone@x\.org/);
+      expect(await read(`tocsin/v1/failed-notifications/${answers.failedNotifications[0]?.id}`)).toMatchObject({
+        request: { body: expect.stringContaining('Failed on a') },
+      });
+
+      const silence = silenceOf({ alertname: 'Later' }, clock.nowMs(), clock.nowMs() + 3_600_000);
+      const { silenceID } = (await post('v2/silences', silence, IDEMPOTENCY_HEADER)) as { silenceID: string };
+      expect(answers.silences).toContainEqual(expect.objectContaining({ id: silenceID }));
+    });
+  },
+);
 
 describe.each(RELEASES)('state of release %s, with a configuration that was changed meanwhile', (version) => {
   it('leads to no other notifications', async () => {

@@ -1,5 +1,7 @@
 import { createServer, type Server } from 'node:http';
+import { SmtpPeer } from '@tocsin/notifier/receivers/integrations/email/testing/smtp-peer';
 import { getPort } from '../support/get-port';
+import { RECEIVERS_URL, SMARTHOST } from './scenario';
 
 interface WebhookAlert {
   readonly status: string;
@@ -10,30 +12,43 @@ interface WebhookAlert {
 export interface Received {
   readonly path: string;
   readonly body: Buffer;
-  /** The status answered. */
-  readonly status: number;
+  /** The status answered. Null if the request hangs. */
+  readonly status: number | null;
 }
 
 /** What every request is answered with: Slack's API names the message it posted, webhooks ignore it. */
 export const SLACK_ANSWER = { ok: true, ts: '1700000000.000100', channel: 'C0123456789' };
 
-/** Webhooks, Slack and a remote-write endpoint on one port, each at a path of its own. */
+/** Webhooks, Slack and a remote-write endpoint on one port, each at a path of its own, and a mail server. */
 export class FakeReceivers {
   readonly received: Received[] = [];
 
   /** Decides by path what is answered. */
-  statusOf: (path: string) => number = () => 200;
+  statusOf: (path: string) => number | null = () => 200;
 
-  private constructor(private readonly server: Server) {}
+  private constructor(
+    private readonly server: Server,
+    readonly smtp: SmtpPeer,
+    /** The SMTP codes with which the mail server rejects or defers recipients. */
+    readonly codesByAddress: Map<string, number>,
+  ) {}
 
   static async start(): Promise<FakeReceivers> {
     const server = createServer();
-    const receivers = new FakeReceivers(server);
+    const codesByAddress = new Map<string, number>();
+    const smtp = await SmtpPeer.start({
+      onRcptTo: ({ address }, _, done) => {
+        const responseCode = codesByAddress.get(address);
+        done(responseCode === undefined ? undefined : Object.assign(new Error('not accepted'), { responseCode }));
+      },
+    });
+    const receivers = new FakeReceivers(server, smtp, codesByAddress);
     server.on('request', (request, response) => {
       const chunks: Buffer[] = [];
       request.on('data', (chunk: Buffer) => chunks.push(chunk));
       request.on('end', () => {
         const status = receivers.receive(request.url ?? '', Buffer.concat(chunks));
+        if (status === null) return;
         response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(SLACK_ANSWER));
       });
     });
@@ -43,6 +58,11 @@ export class FakeReceivers {
 
   get url(): string {
     return `http://127.0.0.1:${getPort(this.server.address())}`;
+  }
+
+  /** Returns the text with these servers' addresses instead of their placeholders. */
+  fillInAddresses(text: string): string {
+    return text.replaceAll(RECEIVERS_URL, this.url).replaceAll(SMARTHOST, `127.0.0.1:${this.smtp.port}`);
   }
 
   /** Accepted bodies of a path. */
@@ -57,11 +77,12 @@ export class FakeReceivers {
   }
 
   async stop(): Promise<void> {
+    await this.smtp.stop();
     this.server.closeAllConnections();
     await new Promise((resolve) => this.server.close(resolve));
   }
 
-  private receive(path: string, body: Buffer): number {
+  private receive(path: string, body: Buffer): number | null {
     const status = this.statusOf(path);
     this.received.push({ path, body, status });
     return status;

@@ -20,6 +20,7 @@ import {
   ALERTMANAGER_CONFIG,
   alertOf,
   EVALUATOR_CONFIG,
+  IDEMPOTENCY_HEADER,
   IMPORTED_CONFIG,
   ON_CALL,
   RECEIVERS_URL,
@@ -73,6 +74,7 @@ class Recording {
     const temp = await started.add(new TempDirectory());
     const receivers = await started.add(FakeReceivers.start());
     receivers.statusOf = statusWhileRecording;
+    receivers.codesByAddress.set('gray@x.org', 450).set('gone@x.org', 550);
     const [notifierUrl, evaluatorUrl] = [await localUrl(), await localUrl()];
     const recording = new Recording(program, folder, started, temp, receivers, notifierUrl, evaluatorUrl);
     await recording.leaveAlertmanagerState();
@@ -84,6 +86,7 @@ class Recording {
     const flags = [...(await this.evaluatorFlags('evaluator.')), ...this.notifierFlags()];
     const running = await this.start(['standalone', ...flags], {}, 2);
     await this.makeHistory();
+    await this.failDeliveries();
     const answers = await this.answers();
     await running.stop(30_000);
     writeFileSync(
@@ -93,17 +96,29 @@ class Recording {
     return { ...answers, recordedAtMs: Date.now() };
   }
 
-  /** Two processes that are killed, so that their claims and registrations stay. */
+  /** Two notifiers and an evaluator that are killed, so that their claims and registrations stay. */
   async redis(): Promise<Answers> {
     const server = await this.started.add(startOwnRedis());
     const env = { REDIS_URL: server.url };
     const prefix = [`--redis.prefix=${server.prefix}`];
-    const notifier = await this.start(['notifier', ...prefix, ...this.notifierFlags()], env);
+    const startNotifier = (url?: string) => this.start(['notifier', ...prefix, ...this.notifierFlags(url)], env);
+    const crashing = await startNotifier();
     const evaluator = await this.start(['evaluator', ...prefix, ...(await this.evaluatorFlags(''))], env);
     await this.makeHistory();
-    const answers = await this.answers();
-    await notifier.kill();
+
+    await postAlerts(this.notifierUrl, [alertOf('Unfinished', 'a')]);
+    await waitFor('a request that hangs', () => this.countRequests('/webhook/hanging') === 1);
+    await crashing.kill();
+    const notifiers = [await startNotifier(), await startNotifier(await localUrl())];
+    await waitFor('the attempt after the crash', () => this.countRequests('/webhook/hanging') > 1);
+    await this.failDeliveries();
     const redis = new Redis(server.url);
+    await waitFor('a failover', async () => /"failover\\*":/.test(await saveKeys(redis, server.prefix)), {
+      everyMs: 500,
+    });
+
+    const answers = await this.answers();
+    await Promise.all(notifiers.map((notifier) => notifier.kill()));
     // Nobody takes this alert out of the queue any more.
     this.results.add('queued');
     await waitFor(
@@ -145,10 +160,11 @@ class Recording {
       );
     const expired = await this.silence({ alertname: 'Expired' }, 0, HOUR_MS);
     await this.request('DELETE', `/api/v2/silence/${expired}?changedBy=somebody`);
-    await this.silence({ alertname: 'Later' }, 24 * HOUR_MS, 25 * HOUR_MS);
     await this.silence({ alertname: 'Silen.*' }, 0, HOUR_MS, true);
     await this.silence({ alertname: 'Pending', instance: 'b' }, 0, HOUR_MS);
     const tomorrowMs = Date.now() + 24 * HOUR_MS;
+    const later = silenceOf({ alertname: 'Later' }, tomorrowMs, tomorrowMs + HOUR_MS);
+    await this.request('POST', '/api/v2/silences', later, IDEMPOTENCY_HEADER);
     const occurrence = silenceOf({ alertname: 'Recurring' }, tomorrowMs, tomorrowMs + HOUR_MS);
     await this.request('POST', '/api/v2/silences', { ...occurrence, annotations: { tocsin_repeat: '0 2 * * tue' } });
     await this.request('POST', '/api/tocsin/v1/overrides', { schedule: 'db', person: 'ben', until: '1d', by: 'ben' });
@@ -177,11 +193,20 @@ class Recording {
     await waitFor('an alert that is kept firing', async () =>
       (await this.answers()).rules.some(({ keepFiringSince }) => keepFiringSince !== undefined),
     );
+  }
 
+  /** Runs last, so that the retries' backoff is still short when the state is saved. */
+  private async failDeliveries(): Promise<void> {
+    const { receivers, notifierUrl: url } = this;
+    await postAlerts(url, [alertOf('Email', 'a')]);
+    await waitFor('a retry of the deferred address', () => receivers.smtp.connections > 1);
     await postAlerts(url, [alertOf('Pending', 'a'), alertOf('Pending', 'b'), alertOf('Failed', 'a')]);
-    const tried = (path: string) => receivers.received.some((one) => one.path === path);
-    await waitFor('failed attempts', () => tried('/webhook/unavailable') && tried('/webhook/refusing'));
+    await waitFor('a failed attempt', () => this.countRequests('/webhook/unavailable') > 0);
     await waitFor('a failed notification', async () => (await this.answers()).failedNotifications.length === 1);
+  }
+
+  private countRequests(path: string): number {
+    return this.receivers.received.filter((one) => one.path === path).length;
   }
 
   private async answers(): Promise<Answers> {
@@ -201,10 +226,13 @@ class Recording {
     }
   }
 
-  private async request(method: string, path: string, body?: unknown): Promise<unknown> {
+  private async request(method: string, path: string, body?: unknown, headers = {}): Promise<unknown> {
     const response = await fetch(`${this.notifierUrl}${path}`, {
       method,
-      ...(body !== undefined && { headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }),
+      ...(body !== undefined && {
+        headers: { 'content-type': 'application/json', ...headers },
+        body: JSON.stringify(body),
+      }),
     });
     const text = await response.text();
     if (!response.ok) throw new Error(`${method} ${path}: ${response.status} ${text}`);
@@ -217,12 +245,13 @@ class Recording {
       args,
       env: { REDIS_URL: '', ...env },
       listeners,
+      startLimitMs: 120_000,
     });
     return this.started.add(running);
   }
 
-  private notifierFlags(): string[] {
-    const { temp, notifierUrl } = this;
+  private notifierFlags(notifierUrl = this.notifierUrl): string[] {
+    const { temp } = this;
     return [
       `--config.file=${temp.write('alertmanager.yml', this.addressed(ALERTMANAGER_CONFIG))}`,
       `--oncall.file=${temp.write('oncall.yml', this.addressed(ON_CALL))}`,
@@ -246,7 +275,7 @@ class Recording {
   }
 
   private addressed(text: string): string {
-    return text.replaceAll(RECEIVERS_URL, this.receivers.url);
+    return this.receivers.fillInAddresses(text);
   }
 }
 

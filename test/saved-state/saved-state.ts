@@ -16,7 +16,6 @@ import { TempDirectory } from '../support/temp-directory';
 import type { Answers } from './answers';
 import { FakeReceivers } from './fake-receivers';
 import { loadKeys, saveKeys } from './redis-keys-file';
-import { RECEIVERS_URL } from './scenario';
 
 /** Where the state is kept. */
 export type Mode = 'embedded' | 'redis';
@@ -85,7 +84,7 @@ export class SavedState {
     const setBack = () => clock.move(answers.recordedAtMs - clock.nowMs());
     setBack();
     const receivers = await started.add(FakeReceivers.start());
-    const addressed = (text: string) => text.replaceAll(RECEIVERS_URL, receivers.url);
+    const addressed = (text: string) => receivers.fillInAddresses(text);
 
     const temp = await started.add(new TempDirectory());
     const place =

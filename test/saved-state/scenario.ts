@@ -4,6 +4,9 @@ import { type PostableAlert } from '../support/alerts';
 /** Stands for the address of `FakeReceivers` in everything that is stored. */
 export const RECEIVERS_URL = 'http://receivers.invalid';
 
+/** Stands for the address of their mail server. */
+export const SMARTHOST = 'mail.invalid:25';
+
 const WEBHOOK = `webhook_configs: [{ url: "${RECEIVERS_URL}/webhook" }]`;
 
 /** The part of the configuration that a real Alertmanager reads, too: its state is imported at the first start. */
@@ -33,6 +36,8 @@ route:
     - { matchers: [alertname="Failed"], receiver: refusing, group_interval: 1h }
     - { matchers: [alertname="Closing"], receiver: default, on_muted: close }
     - { matchers: [alertname="Chat"], receiver: chat }
+    - { matchers: [alertname="Email"], receiver: email, group_interval: 1h }
+    - { matchers: [alertname="Unfinished"], receiver: hanging, group_interval: 1h }
 inhibit_rules:
   - source_matchers: [severity="critical"]
     target_matchers: [severity="warning"]
@@ -46,6 +51,10 @@ receivers:
     webhook_configs: [{ url: "${RECEIVERS_URL}/webhook/refusing" }]
   - name: chat
     slack_configs: [{ app_token: xoxb, app_url: "${RECEIVERS_URL}/slack", channel: "#alerts", thread: true, send_resolved: true }]
+  - name: email
+    email_configs: [{ to: "ops@x.org, gray@x.org, gone@x.org", from: tocsin@x.org, smarthost: "${SMARTHOST}", require_tls: false }]
+  - name: hanging
+    webhook_configs: [{ url: "${RECEIVERS_URL}/webhook/hanging", timeout: 1h }]
 `;
 
 /** No route uses the schedule. It is there for a live override. */
@@ -75,8 +84,9 @@ groups:
       - { alert: RuleQueued, expr: queued }
 `;
 
-/** What the receivers answer while the state is recorded. */
-export function statusWhileRecording(path: string): number {
+/** What the receivers answer while the state is recorded. Null if they never respond. */
+export function statusWhileRecording(path: string): number | null {
+  if (path === '/webhook/hanging') return null;
   if (path === '/webhook/unavailable' || path === '/write') return 503;
   return path === '/webhook/refusing' ? 400 : 200;
 }
@@ -103,6 +113,9 @@ export function alertOf(
     generatorURL: 'http://prometheus.example/graph',
   };
 }
+
+/** The header with which the silence for `Later` is created. */
+export const IDEMPOTENCY_HEADER = { 'idempotency-key': 'deploy-1' };
 
 /** The body of `POST /api/v2/silences`. */
 export function silenceOf(
