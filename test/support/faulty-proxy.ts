@@ -15,12 +15,13 @@ export class FaultyProxy {
 
   private constructor(
     private readonly server: Server,
-    private readonly target: string,
+    private readonly getTarget: (requestUrl: string) => string,
   ) {}
 
-  static async start(target: string): Promise<FaultyProxy> {
+  /** `target` is the server's origin, or a function that picks one for each request. */
+  static async start(target: string | ((requestUrl: string) => string)): Promise<FaultyProxy> {
     const server = createServer();
-    const proxy = new FaultyProxy(server, target);
+    const proxy = new FaultyProxy(server, typeof target === 'string' ? () => target : target);
     server.on('request', (request, response) => void proxy.take(request, response));
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     return proxy;
@@ -43,7 +44,9 @@ export class FaultyProxy {
     if (fault === 'cut') return void request.socket.destroy();
     if (fault !== null && fault !== 'response lost') return void response.writeHead(fault.status, fault.headers).end();
     const { method, headers, url = '/' } = request;
-    const passed = send(new URL(url, this.target), { method, headers }, (upstream) => {
+    // A client that uses this as its HTTP proxy sends a whole URL.
+    const path = url.replace(/^http:\/\/[^/]+/, '');
+    const passed = send(this.getTarget(url), { method, path, headers }, (upstream) => {
       if (fault === 'response lost') {
         upstream.resume().on('end', () => request.socket.destroy());
         return;

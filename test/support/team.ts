@@ -1,6 +1,7 @@
 import { appendFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { HttpPeer } from '@tocsin/http/testing/http-peer';
+import { type ReceivedMail, SmtpPeer } from '@tocsin/notifier/receivers/integrations/email/testing/smtp-peer';
 import { NtfyServer, type PushedMessage } from './ntfy-server';
 import { type ProcessOptions, RunningProcess } from './process';
 import { Started } from './started';
@@ -11,6 +12,9 @@ import { gist, WebhookSink } from './webhook-sink';
 
 /** How long anything may take. The longest wait is the hold after an import, which lasts two and a half minutes. */
 const PATIENCE = { limitMs: 240_000, everyMs: 250 };
+
+/** The address that the team's mail server rejects. */
+export const DEAD_MAILBOX = 'gone@example.org';
 
 /** A shell in a team's directory, with `tocsin` on the PATH. `stop` ends the servers that it has started. */
 export class Terminal {
@@ -65,17 +69,18 @@ export class Terminal {
 }
 
 /**
- * A team's webhook, ntfy server, and Twilio account, with a running account of what they should have received.
+ * A team's webhook, mail server, ntfy server, and Twilio account, with a list of what they should have received.
  *
- * Each notification is one line: `chat: firing DiskFull db1`, `ntfy alice, page: DiskFull`, or
- * `call +12025550123`.
+ * Each notification is one line: `chat: firing DiskFull db1`, `ntfy alice, page: DiskFull`,
+ * `email dba@example.org: [FIRING:1] DiskFull`, or `call +12025550123`.
  */
 export class Receivers {
   private readonly expected: string[] = [];
-  private repeatable: readonly string[] = [];
+  private tolerated: readonly string[] = [];
 
   private constructor(
     readonly webhook: WebhookSink,
+    readonly smtp: SmtpPeer,
     readonly ntfy: NtfyServer,
     readonly twilio: HttpPeer,
     private readonly topics: readonly string[],
@@ -85,7 +90,10 @@ export class Receivers {
   static async start(topics: readonly string[]): Promise<Receivers> {
     const ntfy = await NtfyServer.start();
     const twilio = await HttpPeer.start((_, response) => response.end('{}'));
-    return new Receivers(await WebhookSink.start(), ntfy, twilio, topics);
+    const smtp = await SmtpPeer.start({
+      onRcptTo: ({ address }, _, done) => done(address === DEAD_MAILBOX ? new Error('no such user') : undefined),
+    });
+    return new Receivers(await WebhookSink.start(), smtp, ntfy, twilio, topics);
   }
 
   /**
@@ -96,7 +104,7 @@ export class Receivers {
     this.expected.push(...lines);
     let arrived: string[] = [];
     const listMissing = () => subtract(this.expected, arrived);
-    const listUnexpected = () => subtract(arrived, [...this.expected, ...this.repeatable]);
+    const listUnexpected = () => subtract(arrived, [...this.expected, ...this.tolerated]);
     const isDecided = async () => {
       arrived = await this.list();
       return listMissing().length === 0 || listUnexpected().length > 0;
@@ -107,11 +115,19 @@ export class Receivers {
 
   /** Lets each of these notifications arrive a second time, but only while `step` runs. */
   async allowRepeats(lines: readonly string[], step: () => Promise<void>): Promise<void> {
-    this.repeatable = lines;
+    this.tolerated = lines;
     await step();
     const surplus = subtract(await this.list(), this.expected);
     this.expected.push(...lines.filter((line) => surplus.includes(line)));
-    this.repeatable = [];
+    this.tolerated = [];
+  }
+
+  /** Expects a notification that can arrive at any point during `step`, or after it. */
+  async expectEventually(line: string, step: () => Promise<void>): Promise<void> {
+    this.tolerated = [line];
+    await step();
+    this.tolerated = [];
+    await this.expect(line);
   }
 
   /** Returns the URL to which Twilio would post a key that is pressed during the latest call. */
@@ -121,7 +137,7 @@ export class Receivers {
   }
 
   async stop(): Promise<void> {
-    await Promise.all([this.webhook.stop(), this.ntfy.stop(), this.twilio.stop()]);
+    await Promise.all([this.webhook.stop(), this.smtp.stop(), this.ntfy.stop(), this.twilio.stop()]);
   }
 
   private async list(): Promise<string[]> {
@@ -131,10 +147,15 @@ export class Receivers {
         const { receiver, groupLabels } = arrival.body;
         return `${receiver}: ${gist(arrival)} ${groupLabels['instance'] ?? ''}`.trimEnd();
       }),
+      ...this.smtp.mails.map(describeEmail),
       ...pushes.map(describePush),
       ...this.twilio.requests.map(({ body }) => `call ${new URLSearchParams(body).get('To')}`),
     ];
   }
+}
+
+function describeEmail({ to, parsed: { subject = '' } }: ReceivedMail): string {
+  return `email ${to.join(', ')}: ${subject.split(' ', 2).join(' ')}`;
 }
 
 function describePush({ topic, priority = 3, title = '' }: PushedMessage): string {

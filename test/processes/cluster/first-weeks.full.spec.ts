@@ -1,18 +1,21 @@
 // One team follows one guide after another, with the guides' commands. Only addresses and intervals differ. If this
 // test fails because a guide no longer hands over to the next, fix the product or the guide.
+import { hostname } from 'node:os';
 import { freePort } from '@tocsin/common/testing/free-port';
 import { DAY_MS } from '@tocsin/common/time/units';
 import { RedisServer } from '@tocsin/state/testing/redis-server';
 import { afterAll, expect, it } from 'vitest';
 import { Exporter } from '../../support/exporter';
+import { FaultyProxy } from '../../support/faulty-proxy';
 import { MISSING_NTFY } from '../../support/ntfy-server';
 import type { RunningProcess } from '../../support/process';
 import { Started } from '../../support/started';
-import { Receivers, Terminal } from '../../support/team';
+import { DEAD_MAILBOX, Receivers, Terminal } from '../../support/team';
 import { waitFor } from '../../support/wait-for';
 
 const EXTERNAL_URL = 'https://tocsin.example.org';
 const PHONES = { alice: '+12025550123', dave: '+12025550124' };
+const MAILBOX = 'dba@example.org';
 const HOSTS_PER_WAVE = 40;
 const NOTIFIERS = ['notifier1', 'notifier2'] as const;
 const EVALUATORS = ['evaluator1', 'evaluator2'] as const;
@@ -32,6 +35,7 @@ groups:
       - { alert: BackupFailed, expr: backup_failed == 1 }
       - { alert: HighLoad, expr: 'instance:load:ratio > 1' }
       - { alert: DatabaseDown, expr: database_up == 0, labels: { severity: critical } }
+      - { alert: ReplicaDown, expr: replica_up == 0, labels: { severity: critical } }
 `;
 
 const inDays = (days: number) => new Date(Date.now() + days * DAY_MS).toISOString();
@@ -70,36 +74,43 @@ it(`a team's receivers get what the guides promise in its first weeks${MISSING_N
   await team.moveRules();
   await team.goOnCall();
   await team.applySilences();
+  await team.deployFromPipeline();
 
   await team.liveThroughStorm();
 
   await team.review();
+  await team.loseWayOut();
   await team.moveToSingleServer();
 });
 
-type Server = 'prometheus' | 'shadow' | (typeof NOTIFIERS | typeof EVALUATORS)[number];
+type Notifier = (typeof NOTIFIERS)[number];
+type Server = 'prometheus' | 'shadow' | Notifier | (typeof EVALUATORS)[number];
 
 /** The steps of the story, in their order. Each names the guides that it follows. */
 class Team {
   private readonly servers = new Map<Server, RunningProcess>();
-  private readonly notifierFlags = ['--config.file=alertmanager.yml'];
+  private notifierFlags = ['--config.file=alertmanager.yml'];
 
   private constructor(
     private readonly redis: RedisServer,
     private readonly metrics: Exporter,
     private readonly receivers: Receivers,
     private readonly terminal: Terminal,
+    /** Each notifier's HTTP proxy, which is its only way to the host `outside.test`. */
+    private readonly proxies: Readonly<Record<Notifier, FaultyProxy>>,
     /** Host:port of each server. Alertmanager has the address that the first notifier takes over. */
     private readonly addresses: Readonly<Record<Server, string>>,
   ) {}
 
   static async start(): Promise<Team> {
     const pickAddress = async () => `127.0.0.1:${await freePort()}`;
+    const startProxy = () => started.add(FaultyProxy.start((url) => `http://127.0.0.1:${new URL(url).port}`));
     return new Team(
       await started.add(RedisServer.start(['requirepass PASSWORD', 'appendonly yes', 'maxmemory-policy noeviction'])),
       await started.add(Exporter.start()),
       await started.add(Receivers.start(['alice', 'carol', 'dave'])),
       await started.add(new Terminal()),
+      { notifier1: await startProxy(), notifier2: await startProxy() },
       {
         prometheus: await pickAddress(),
         shadow: await pickAddress(),
@@ -129,7 +140,14 @@ route:
 receivers:
   - { name: blackhole }
   - { name: chat, webhook_configs: [{ url: '${this.receivers.webhook.url}' }] }
-  - { name: db, webhook_configs: [{ url: '${this.receivers.webhook.url}' }] }
+  - name: db
+    webhook_configs: [{ url: '${this.receivers.webhook.url}' }]
+    email_configs:
+      - to: ${MAILBOX}, ${DEAD_MAILBOX}
+        from: alerts@example.org
+        smarthost: 127.0.0.1:${this.receivers.smtp.port}
+        require_tls: false
+        send_resolved: true
 `,
     );
     terminal.directory.write(
@@ -172,20 +190,21 @@ alerting:
     await this.stop('shadow');
   }
 
-  /** migrating.md and high-availability.md */
+  /** migrating.md, prometheus.md, and high-availability.md */
   async cutOver(): Promise<void> {
     const { terminal, metrics, addresses } = this;
     await terminal.run('tocsin check config alertmanager.yml');
     const listSilences = 'amtool --alertmanager.url=$TOCSIN_NOTIFIER_URL silence query';
     const silences = await terminal.run(listSilences);
 
-    await this.restartNotifiers(`--web.external-url=${EXTERNAL_URL}`);
+    await this.restartNotifiers(`--web.external-url=${EXTERNAL_URL}`, `--evaluator.url=${this.url('prometheus')}`);
     expect(this.servers.get('notifier1')?.output).toMatch(/Imported from Alertmanager.* silences=1 /);
     await this.editPrometheus(`s/'${addresses.notifier1}'/&, '${addresses.notifier2}'/`);
     expect(await terminal.run(listSilences)).toContain(silences);
 
     metrics.set('disk_full{instance="db3"}', 1);
     await this.receivers.expect('chat: firing DiskFull db3');
+    await this.checkGraphsAndRules();
     // This alert is older than the import, so its notification also shows that the hold is over.
     metrics.set('disk_full{instance="db2"}', 0);
     await this.receivers.expect('chat: resolved DiskFull db2');
@@ -197,13 +216,14 @@ alerting:
     const { terminal } = this;
     await terminal.run(`
       echo tokens: > access.yml
-      for name in ops prometheus notifier; do
+      for name in ops ci prometheus notifier; do
         tocsin token $name > $name.txt
         head -1 $name.txt > $name.token
         tail -1 $name.txt >> access.yml
         echo "authorization: { credentials_file: $name.token }" > $name-http.yml
       done
-      echo 'roles: [{ token: ops, role: admin }, { token: prometheus, role: sender }, { token: notifier, role: viewer }]' >> access.yml
+      echo 'roles: [{ token: ops, role: admin }, { token: ci, role: responder },
+        { token: prometheus, role: sender }, { token: notifier, role: viewer }]' >> access.yml
       tocsin check config access.yml`);
     await this.editPrometheus(
       `$ a\\      authorization: { credentials_file: ${terminal.directory.file('prometheus.token')} }`,
@@ -224,6 +244,9 @@ alerting:
     const replay = `tocsin rules replay --from=1h --dry-run --config.file=old-prometheus.yml ${datasource}`;
     expect(await terminal.run(replay)).toMatch(/firing .*DiskFull.*db1/);
     await this.serve('prometheus', `${PROMETHEUS} --web.enable-remote-write-receiver`);
+    // Prometheus marks only those series as stale that it has written since its start.
+    const rewritten = `min(timestamp(ALERTS_FOR_STATE)) > bool ${Date.now() / 1_000}`;
+    await terminal.runUntil(`promtool query instant ${this.url('prometheus')} '${rewritten}'`, /=> 1/);
     await terminal.runUntil('tocsin status', /\(prometheus\) +on time .* Watchdog/);
     await terminal.run('cp old-prometheus.yml prometheus.yml');
     terminal.append(
@@ -244,10 +267,12 @@ remote_write:
       await this.serve(name, `REDIS_URL=${this.redisUrl} tocsin evaluator ${flags}`);
     }
     const evaluatorUrls = EVALUATORS.map((name) => `--evaluator.url=${this.url(name)}`).join(' ');
+    this.removeEvaluatorUrls();
     await this.restartNotifiers(`${evaluatorUrls} --evaluator.http-config-file=notifier-http.yml`);
     const listRule = `tocsin rules list DiskSlow --evaluator.url=${this.url('evaluator1')} -o json`;
     const pending = await terminal.runUntil(listRule, /"since"/);
     expect(Date.parse(/"since": "(.*?)"/.exec(pending)?.[1] ?? '')).toBeLessThan(movedAtMs);
+    await this.checkGraphsAndRules();
 
     // Prometheus fired this alert, and an evaluator resolves it.
     metrics.set('disk_full{instance="db3"}', 0);
@@ -269,6 +294,7 @@ remote_write:
       'alertmanager.yml',
       `
 global:
+  http_config: { proxy_from_environment: true }
   ntfy_api_url: ${receivers.ntfy.url}
   twilio_api_url: ${receivers.twilio.origin()}
   twilio_account_sid: AC00000000000000000000000000000000
@@ -276,6 +302,7 @@ global:
   twilio_from: '+12025550100'
 `,
     );
+    await terminal.run(`sed -i 's|http://127.0.0.1|http://outside.test|' alertmanager.yml`);
     await terminal.run('tocsin check config alertmanager.yml --oncall.file=oncall.yml');
     await this.restartNotifiers('--oncall.file=oncall.yml');
 
@@ -291,14 +318,38 @@ global:
     await this.checkStatus();
   }
 
-  /** high-availability.md, shifts.md, and paging.md */
+  /** silence-api.md */
+  async deployFromPipeline(): Promise<void> {
+    const { terminal, metrics, receivers } = this;
+    // The load balancer loses the first notifier's response, and passes the retry to the second.
+    let requests = 0;
+    const balancer = await started.add(FaultyProxy.start(() => this.url(requests === 1 ? 'notifier1' : 'notifier2')));
+    balancer.nextFault = () => (++requests === 1 ? 'response lost' : null);
+    const curl = 'curl -fsS --retry 3 --retry-all-errors --max-time 30 -H "Authorization: Bearer $(cat ci.token)"';
+    await terminal.run(`
+      jq -n '{matchers: [{name: "instance", value: "api1", isRegex: false}], createdBy: "ci", comment: "Release 2.4",
+        startsAt: (now | todate), endsAt: (now + 1800 | todate)}' > silence.json
+      ${curl} ${balancer.url}/api/v2/silences -d @silence.json -o response.json \\
+        -H 'Content-Type: application/json' -H 'Idempotency-Key: deploy-1043-attempt-1'
+      jq -r .silenceID response.json > silence-id`);
+
+    metrics.set('disk_full{instance="api1"}', 1);
+    await terminal.runUntil('tocsin alert query --silenced instance=api1', /DiskFull/);
+    await receivers.expect();
+    // If the retry had created a second silence, the alert would stay silenced.
+    await terminal.run(`${curl} -X DELETE "${balancer.url}/api/v2/silence/$(cat silence-id)"`);
+    await receivers.expect('chat: firing DiskFull api1');
+  }
+
+  /** high-availability.md, shifts.md, paging.md, and reference/receivers/email.md */
   async liveThroughStorm(): Promise<void> {
     const { terminal, receivers, redis } = this;
     const firstWave = this.setLoad('a', 8);
     this.metrics.set('database_up{instance="db1"}', 0);
     const firstPages = ['db: firing DatabaseDown db1', 'ntfy alice, page: DatabaseDown', `call ${PHONES.alice}`];
-    await receivers.expect(...firstWave, ...firstPages);
+    await receivers.expect(...firstWave, ...firstPages, `email ${MAILBOX}: [FIRING:1] DatabaseDown`);
     await this.waitForDeliveries();
+    await terminal.runUntil('tocsin explain DatabaseDown', new RegExp(`did not accept\\s+${DEAD_MAILBOX}`));
 
     // The chat stalls, so that the notifier dies while notifications are being sent. Those may arrive twice.
     const stall = Promise.withResolvers<void>();
@@ -340,6 +391,7 @@ global:
     await receivers.expect(
       'ntfy alice, update: Acknowledged: DatabaseDown',
       'ntfy dave, update: Acknowledged: DatabaseDown',
+      `email ${MAILBOX}: [ACKNOWLEDGED] DatabaseDown`,
     );
 
     await this.startNotifier('notifier1');
@@ -365,6 +417,47 @@ global:
     expect(report).toMatch(/^DatabaseDown +1 +2 +\d +1 /m);
   }
 
+  /** high-availability.md */
+  async loseWayOut(): Promise<void> {
+    const { terminal, metrics, receivers, redis, proxies } = this;
+    await this.waitForDeliveries();
+    // One notifier may take all the notifications, so the proxy that denies requests is the one that is used first.
+    let broken: Notifier | undefined;
+    for (const name of NOTIFIERS) {
+      proxies[name].nextFault = () => {
+        broken ??= name;
+        return broken === name ? { status: 403 } : null;
+      };
+    }
+    redis.signal('SIGTERM');
+    const wave = this.setLoad('d', 8);
+    metrics.set('replica_up{instance="db2"}', 0);
+    await terminal.runUntil('tocsin status', /Redis/, 1);
+    await redis.restart();
+
+    // Carol is the next step of the policy, and must not be paged.
+    const failing = `TocsinInstanceFailing ${hostname()}`;
+    await receivers.expectEventually(`chat: firing ${failing}`, async () => {
+      await receivers.expect(
+        ...wave,
+        ...['db: firing ReplicaDown db2', `email ${MAILBOX}: [FIRING:1] ReplicaDown`],
+        ...['ntfy dave, page: ReplicaDown', `call ${PHONES.dave}`],
+      );
+      metrics.set('replica_up{instance="db2"}', 1);
+      await receivers.expect(
+        ...this.setLoad('d', 0),
+        ...['db: resolved ReplicaDown db2', `email ${MAILBOX}: [RESOLVED] ReplicaDown`],
+        'ntfy dave, update: Resolved: ReplicaDown',
+      );
+    });
+    await terminal.runUntil('tocsin status', /The notifier on .* can't notify/, 1);
+
+    proxies[broken!].nextFault = () => null;
+    await this.startNotifier(broken!);
+    await receivers.expect(`chat: resolved ${failing}`);
+    await this.checkStatus();
+  }
+
   /** backup.md */
   async moveToSingleServer(): Promise<void> {
     const { terminal, metrics, receivers } = this;
@@ -374,12 +467,13 @@ global:
     await this.redis.stop();
     await terminal.run('tocsin restore tocsin.backup --storage.path=restored');
     await terminal.run(`sed -i '/^alerting:/,/authorization:/d' prometheus.yml`);
+    this.removeEvaluatorUrls();
     const flags = [
-      ...this.notifierFlags.filter((flag) => !flag.startsWith('--evaluator.url')),
+      ...this.notifierFlags,
       `--evaluator.config.file=prometheus.yml --datasource.url=${this.url('prometheus')}`,
       `--evaluator.web.listen-address=${this.addresses.evaluator1} --storage.path=restored`,
     ];
-    await this.serve('notifier2', `tocsin standalone ${flags.join(' ')}`);
+    await this.serve('notifier2', `HTTP_PROXY=${this.proxies.notifier2.url} tocsin standalone ${flags.join(' ')}`);
 
     expect(await terminal.run('tocsin oncall')).toMatch(/primary.*dave/);
     expect(await terminal.run('tocsin explain DatabaseDown')).toMatch(/dave acknowledged|acknowledged by dave/);
@@ -389,9 +483,11 @@ global:
     metrics.set('database_up{instance="db1"}', 1);
     metrics.set('disk_full{instance="db1"}', 0);
     metrics.set('disk_full{instance="db4"}', 0);
+    metrics.set('disk_full{instance="api1"}', 0);
     await receivers.expect(
       ...this.setLoad('a', 0),
-      ...['chat: resolved DiskFull db1', 'chat: resolved DiskFull db4', 'db: resolved DatabaseDown db1'],
+      ...['chat: resolved DiskFull db1', 'chat: resolved DiskFull db4', 'chat: resolved DiskFull api1'],
+      ...['db: resolved DatabaseDown db1', `email ${MAILBOX}: [RESOLVED] DatabaseDown`],
       ...['ntfy alice, update: Resolved: DatabaseDown', 'ntfy dave, update: Resolved: DatabaseDown'],
     );
     await this.checkStatus();
@@ -407,10 +503,13 @@ global:
     return hosts.slice(1).map((host) => `chat: ${load > 0 ? 'firing' : 'resolved'} HighLoad ${host}`);
   }
 
-  /** Sends an API request as `ops` to the notifier that the terminal uses, and returns the body of the response. */
+  /** Sends an API request with the terminal's notifier and login, and returns the body of the response. */
   private async request(method: string, path: string, body?: object): Promise<string> {
-    const authorization = `Bearer ${(await this.terminal.run('cat ops.token')).trim()}`;
-    const headers = { authorization, ...(body && { 'content-type': 'application/json' }) };
+    const token = this.terminal.env['TOCSIN_HTTP_CONFIG_FILE'] && (await this.terminal.run('cat ops.token')).trim();
+    const headers = {
+      ...(token && { authorization: `Bearer ${token}` }),
+      ...(body && { 'content-type': 'application/json' }),
+    };
     const url = `${this.terminal.env['TOCSIN_NOTIFIER_URL']}${path}`;
     const response = await fetch(url, { method, headers, body: body ? JSON.stringify(body) : null });
     const text = await response.text();
@@ -423,6 +522,16 @@ global:
     const isEmpty = async () =>
       /^tocsin_due_queue_depth\{queue="deliveries"\} 0$/m.test(await this.request('GET', '/metrics'));
     await waitFor('the deliveries to be recorded', isEmpty, { limitMs: 60_000, everyMs: 250 });
+  }
+
+  /** Checks that the notifier gets a pending alert, and the values of the web UI's graph, from its `--evaluator.url`. */
+  private async checkGraphsAndRules(): Promise<void> {
+    await this.terminal.runUntil('tocsin explain DiskSlow instance=db1', /pending/);
+    const end = Math.floor(Date.now() / 1_000);
+    const range = `query=disk_full&start=${end - 60}&end=${end}&step=2`;
+    expect(await this.request('GET', `/api/tocsin/v1/metrics/query_range?${range}`)).toMatch(
+      /"db1"[^}]*\},"values":\[\[\d+,"1"/,
+    );
   }
 
   private async checkStatus(): Promise<void> {
@@ -440,17 +549,19 @@ global:
     await waitFor('Prometheus to reload', () => countReloads() !== before);
   }
 
+  private removeEvaluatorUrls(): void {
+    this.notifierFlags = this.notifierFlags.filter((flag) => !flag.startsWith('--evaluator.url'));
+  }
+
   /** Restarts one notifier after the other with more flags. */
-  private async restartNotifiers(flags: string): Promise<void> {
-    this.notifierFlags.push(flags);
+  private async restartNotifiers(...flags: string[]): Promise<void> {
+    this.notifierFlags.push(...flags);
     for (const name of NOTIFIERS) await this.startNotifier(name);
   }
 
-  private async startNotifier(name: Server): Promise<void> {
-    await this.serve(
-      name,
-      `REDIS_URL=${this.redisUrl} tocsin notifier ${this.notifierFlags.join(' ')} --storage.path=${name}`,
-    );
+  private async startNotifier(name: Notifier): Promise<void> {
+    const variables = `REDIS_URL=${this.redisUrl} HTTP_PROXY=${this.proxies[name].url}`;
+    await this.serve(name, `${variables} tocsin notifier ${this.notifierFlags.join(' ')} --storage.path=${name}`);
   }
 
   /** Starts a server in place of the one that has its address. */
