@@ -85,6 +85,7 @@ class Recording {
   async embedded(): Promise<Answers> {
     const flags = [...(await this.evaluatorFlags('evaluator.')), ...this.notifierFlags()];
     const running = await this.start(['standalone', ...flags], {}, 2);
+    await this.prepare();
     await this.makeHistory();
     await this.failDeliveries();
     const answers = await this.answers();
@@ -104,18 +105,19 @@ class Recording {
     const startNotifier = (url?: string) => this.start(['notifier', ...prefix, ...this.notifierFlags(url)], env);
     const crashing = await startNotifier();
     const evaluator = await this.start(['evaluator', ...prefix, ...(await this.evaluatorFlags(''))], env);
-    await this.makeHistory();
+    await this.prepare();
 
     await postAlerts(this.notifierUrl, [alertOf('Unfinished', 'a')]);
     await waitFor('a request that hangs', () => this.countRequests('/webhook/hanging') === 1);
     await crashing.kill();
     const notifiers = [await startNotifier(), await startNotifier(await localUrl())];
     await waitFor('the attempt after the crash', () => this.countRequests('/webhook/hanging') > 1);
+    await this.makeHistory();
     await this.failDeliveries();
     const redis = new Redis(server.url);
-    await waitFor('a failover', async () => /"failover\\*":/.test(await saveKeys(redis, server.prefix)), {
-      everyMs: 500,
-    });
+    const waitForKey = (what: string, pattern: RegExp) =>
+      waitFor(what, async () => pattern.test(await saveKeys(redis, server.prefix)), { everyMs: 250 });
+    await waitForKey('a failover', /"failover\\*":/);
 
     const answers = await this.answers();
     await Promise.all(notifiers.map((notifier) => notifier.kill()));
@@ -125,6 +127,7 @@ class Recording {
       'an alert in the job queue',
       async () => (await redis.llen(`{${server.prefix}}:jobs:alerts:wait`)) > 0,
     );
+    await waitForKey("that alert in its rule's state", /:rule-state:.*RuleQueued/);
     await evaluator.kill();
     const keys = (await saveKeys(redis, server.prefix)).replaceAll(this.receivers.url, RECEIVERS_URL);
     redis.disconnect();
@@ -151,13 +154,8 @@ class Recording {
     await peer.stop();
   }
 
-  private async makeHistory(): Promise<void> {
-    const { receivers, notifierUrl: url } = this;
-    const notified = (...lines: readonly string[]) =>
-      waitFor(
-        () => `${lines.join(', ')}; received: ${receivers.notifications.join(', ')}`,
-        () => lines.every((line) => receivers.notifications.includes(line)),
-      );
+  /** Creates the silences and the override, and waits for the end of the hold after the import. */
+  private async prepare(): Promise<void> {
     const expired = await this.silence({ alertname: 'Expired' }, 0, HOUR_MS);
     await this.request('DELETE', `/api/v2/silence/${expired}?changedBy=somebody`);
     await this.silence({ alertname: 'Silen.*' }, 0, HOUR_MS, true);
@@ -170,9 +168,19 @@ class Recording {
     await this.request('POST', '/api/tocsin/v1/overrides', { schedule: 'db', person: 'ben', until: '1d', by: 'ben' });
 
     // Known to Alertmanager's notification log: not notified again.
-    await postAlerts(url, [alertOf('Imported', 'a')]);
+    await postAlerts(this.notifierUrl, [alertOf('Imported', 'a')]);
     // The other alerts began before the import too, so the hold would delay their notifications.
     await sleep(IMPORT_HOLD_MS);
+  }
+
+  /** Nothing slow may follow, because the resolved notification of `EndsLater` is due a minute after this begins. */
+  private async makeHistory(): Promise<void> {
+    const { receivers, notifierUrl: url } = this;
+    const notified = (...lines: readonly string[]) =>
+      waitFor(
+        () => `${lines.join(', ')}; received: ${receivers.notifications.join(', ')}`,
+        () => lines.every((line) => receivers.notifications.includes(line)),
+      );
     await postAlerts(url, [alertOf('Silenced', 'a')]);
     await postAlerts(url, [alertOf('Open', 'critical', { severity: 'critical' })]);
     await postAlerts(url, [alertOf('Inhibited', 'critical', { severity: 'warning' })]);
