@@ -100,7 +100,7 @@ describe('advanceAlert', () => {
       60 * S,
       pending(60 * S),
     ],
-    ['keeps a resolved alert for 15 minutes', resolved(0), 'absent', {}, RESOLVED_RETENTION_MS, resolved(0)],
+    ['keeps a resolved alert for 15 minutes', resolved(60 * S), 'absent', {}, 960 * S, resolved(60 * S)],
     ['drops a resolved alert after 15 minutes', resolved(0), 'absent', {}, RESOLVED_RETENTION_MS + 1, INACTIVE],
     ['does not resolve a firing alert for an incomplete result', firing(0, 0), 'unknown', {}, 30 * S, firing(0, 0)],
     [
@@ -142,9 +142,30 @@ describe('skipUnevaluated', () => {
     ['excludes it up to the tolerance', pending(0), 3_600 * S, pending(3_600 * S)],
     ['drops a pending alert after more than the tolerance', pending(0), 3_600 * S + 1, INACTIVE],
     ['does not change a firing alert', firing(0, 0), 7_200 * S, firing(0, 0)],
+    ['does not drop a resolved alert', resolved(0), 7_200 * S, resolved(0)],
     ['ignores a time of 0', pending(0), 0, pending(0)],
     ['ignores a negative time', pending(0), -5, pending(0)],
   ])('%s', (_, prev, unevaluatedMs, next) => {
     expect(skipUnevaluated(prev, unevaluatedMs, 3_600 * S)).toEqual(next);
+  });
+});
+
+describe('an alert with no data', () => {
+  const noData = { seenMs: 0, sinceMs: 30 * S, backSinceMs: null, endingTargets: 0 };
+  const hold = { forMs: 0, keepFiringForMs: 0 };
+
+  it('keeps firing', () => {
+    expect(advanceAlert(firing(0, 0), { kind: 'no-data', noData, text: null }, hold, 30 * S)).toEqual(
+      firing(0, 0, { noData }),
+    );
+  });
+
+  it('stops its timeout when the data is back', () => {
+    expect(advanceAlert(firing(0, 0, { noData }), 'seen', hold, 60 * S)).toEqual(firing(0, 0));
+  });
+
+  it("doesn't count time without evaluations toward its timeout", () => {
+    const later = { ...noData, sinceMs: 630 * S };
+    expect(skipUnevaluated(firing(0, 0, { noData }), 600 * S, 3_600 * S)).toEqual(firing(0, 0, { noData: later }));
   });
 });

@@ -70,6 +70,19 @@ describe("the group's own receiver", () => {
     expect(group.createContext().members).toHaveLength(3);
   });
 
+  it("isn't tried from a broken notifier again just because a flush has replaced the notification", () => {
+    const group = new FlushedGroup(SLACK);
+    group.setContact('team/slack', 'hangs').fire('a').flush();
+    const record = group.records.get(SLACK_KEY)!;
+    const failover = {
+      failures: [{ notifier: 'broken', kind: 'retryable', reason: 'serverError' }],
+      timeouts: 2,
+    } as const;
+    group.records.set(SLACK_KEY, { ...record, pending: { ...record.pending!, failover } });
+    group.at(1).fire('b').flush();
+    expect(group.records.get(SLACK_KEY)).toMatchObject({ pending: { failover }, lastFailed: null });
+  });
+
   it('is notified of a resolved alert after its record was lost', () => {
     const group = aNotifiedGroup(SLACK);
     group.records.set(SLACK_KEY, LOST_RECORD);
@@ -148,6 +161,12 @@ describe('an acknowledgement', () => {
       firing: [],
       acknowledged: { a: toTimeMs(1) },
     });
+  });
+
+  it("doesn't hold back a first notification that is still being sent", () => {
+    const group = new FlushedGroup(SLACK);
+    group.setContact('team/slack', 'hangs').fire('a', 'b').acknowledge('a').flush();
+    expect(group.at(1).setContact('team/slack', 'works').flush()).toEqual(['team/slack first notification: a, b']);
   });
 
   it('holds back neither a new alert nor its repeats', () => {

@@ -55,6 +55,28 @@ describe.each(['in order', 'in reverse order'])('a group that a route edit has m
     expect(group.flush()).toEqual(['bob/ntfy page: b']);
   });
 
+  it('remembers an acknowledgement from a group other than the one that notified last', () => {
+    const acknowledged = flushed(flushed(aGroup().fire('a', 'b')).at(1).acknowledge('a'));
+    const group = merge(aGroup().fire('a', 'b', 'c').at(4), acknowledged, flushed(aGroup().at(2).fire('c')));
+    expect(group.flush()).toEqual(['alice/ntfy page: a, b, c']);
+  });
+
+  it("replaces its own outdated record with one whose time wins in other notifiers' copies", () => {
+    const outdated = flushed(
+      flushed(aGroup().setContact('alice/ntfy', 'hangs').fire('a')).at(0.5).setContact('alice/ntfy', 'works'),
+    );
+    const before = outdated.records.get('alice/ntfy/0')!;
+    const after = merge(outdated, flushed(aGroup().at(0.2).fire('b'))).records.get('alice/ntfy/0')!;
+    expect(after.lastNotified?.firing).toEqual(['b']);
+    expect(after.lastNotified?.atMs).toBeGreaterThan(before.lastNotified!.atMs);
+    expect(after.sequence).toBeGreaterThan(before.sequence);
+  });
+
+  it('pages for alerts that had no escalation yet', () => {
+    const ended = flushed(flushed(aGroup().fire('a')).at(1).acknowledge('a'));
+    expect(merge(aGroup().fire('b').at(2), ended, aGroup().fire('b')).flush()).toEqual(['alice/ntfy page: b']);
+  });
+
   it('keeps the progress of a paused escalation', () => {
     const paused = flushed(flushed(aGroup().fire('a')).at(9).silenceOnly('a'));
     const group = flushed(merge(aGroup().fire('a').at(12), paused));

@@ -37,6 +37,19 @@ describe('a person who was paged', () => {
     expect(group.at(2).fire('b').flush()).toEqual(['alice/email page: b, a']);
   });
 
+  it('is paged when an alert returns while "all alerts resolved" is being sent', () => {
+    const group = aPagedGroup();
+    group.at(1).setContact('alice/ntfy', 'hangs').resolve('a').resolve('b').flush();
+    expect(group.at(2).setContact('alice/ntfy', 'works').fire('a', 'b').flush()).toEqual(['alice/ntfy page: a, b']);
+  });
+
+  it('is paged for an alert from an update even if the older alerts have resolved', () => {
+    const group = aPagedGroup();
+    for (const minute of [10, 20]) group.at(minute).flush();
+    group.at(22).setContact('alice/ntfy', 'rejects').resolve('a').resolve('b').fire('c').flush();
+    expect(group.at(22.1).flush(EARLY)).toEqual(['bob/ntfy page: c']);
+  });
+
   it('is paged when an alert returns that resolved during a silence', () => {
     const group = aPagedGroup();
     group.at(1).silenceOnly('a').resolve('a').flush();
@@ -191,6 +204,17 @@ describe('a phone with `after: 3m`', () => {
     expect(group.at(4).flush()).toEqual(['alice/phone page: a, b']);
   });
 
+  it("rings for an alert from its page after an update has announced the end of that alert's silence", () => {
+    const group = new FlushedGroup({ ...PEOPLE, ...phone }, { 0: 'bob', 1: 'alice', 2: 'carol', 30: 'dave' }).fire(
+      'a',
+      'b',
+    );
+    for (const minute of [0, 1, 2]) group.at(minute).flush();
+    group.at(2.5).silenceOnly('a').resolve('b').flush();
+    group.at(3).silenceOnly().flush();
+    expect(group.at(4).flush()).toEqual(['alice/phone page: a']);
+  });
+
   it('counts its delay from the first page', () => {
     const group = aPagedGroup(phone);
     group.at(1).fire('c').flush();
@@ -308,6 +332,13 @@ describe('acknowledged alerts that are reassigned', () => {
     expect(group.at(7).flush(EARLY)).toEqual(['alice/ntfy page: a, b']);
   });
 
+  it("don't hold back a silenced one that the assignee knows only from before the reassignment", () => {
+    const group = reassignAtMinute2('alice', { 'alice/slack': {} });
+    group.setContact('alice/slack', 'rejects').silenceOnly('b').flush();
+    group.at(4).silenceOnly().flush();
+    expect(group.at(14).flush()).toContain('bob/ntfy page: a, b');
+  });
+
   it("ring the assignee's delayed phone", () => {
     const group = reassignAtMinute2('erin', { 'erin/phone': { takesOnlyPages: true, afterMs: 180_000 } });
     group.flush();
@@ -328,6 +359,13 @@ describe('an escalation', () => {
     group.at(19).fire('a').at(20).resolve('a').flush();
     group.at(30).fire('a').flush();
     expect(group.at(31).flush()).toEqual(['bob/ntfy page: a']);
+  });
+
+  it("ends when a reload removes its policy, and the group's receiver is still notified", () => {
+    const { onCall } = new FlushedGroup({}).createContext();
+    const group = aPagedGroup({ 'team/slack': {} });
+    expect(group.at(1).fire('c').flush({ onCall })).toEqual(['team/slack new alerts added: a, b, c']);
+    expect(group.createContext().escalation).toBeNull();
   });
 
   it('starts as soon as the acknowledgement of an alert that no one was notified of times out', () => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { FlushedGroup, toTimeMs } from '../../dispatch/flush-steps/testing/flushed-group';
 import { DEFAULT_LIMITS, type DeliveryLimits } from '../../receivers/delivery';
 import { NO_RECORD, type PendingNotification } from '../../storage/notifications/notification-record';
 import { getSendableMs } from './page-outcomes';
@@ -28,5 +29,15 @@ describe('getSendableMs, five minutes after a page', () => {
       nowMs: PAGED_MS + 300_000,
     };
     expect(getSendableMs(context, 'alice', PAGED_MS) - PAGED_MS).toBe(expectedMs);
+  });
+});
+
+describe('getSendableMs, after a failure', () => {
+  it('is moved by neither a limit nor a restart, even if another page is pending', () => {
+    const group = new FlushedGroup({ 'alice/ntfy': { limits: { ...DEFAULT_LIMITS, rate: RATE } } }, { 0: 'alice' });
+    group.setContact('alice/ntfy', 'rejects').fire('a').flush();
+    group.at(10).setContact('alice/ntfy', 'hangs').flush();
+    const context = { ...group.at(15).createContext(), acknowledgements: null, startedAtMs: toTimeMs(14) };
+    expect(getSendableMs(context, 'alice', toTimeMs(0))).toBe(toTimeMs(0));
   });
 });
