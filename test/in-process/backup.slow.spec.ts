@@ -452,6 +452,6 @@ receivers: [{ name: alice, ntfy_configs: [{ api_url: "${phone.origin()}", topic:
     const source = await Installation.start(webhookConfig('http://127.0.0.1:1/'), redis);
     await redis.process?.kill();
     const request = () => fetch(`${source.notifier.url}/-/snapshot`, { method: 'POST' }).then((reply) => reply.text());
-    await expect.poll(request, { timeout: 30_000 }).toContain('Redis is unavailable');
+    await expect.poll(request).toContain('Redis is unavailable');
   });
 });

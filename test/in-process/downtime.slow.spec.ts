@@ -150,6 +150,7 @@ describe.concurrent('process that was suspended for six minutes', () => {
     const startsAtMs = clock.nowMs();
     await postAlerts(notifier.url, [anAlert({ alertname: 'a' }, { startsAtMs, endsAtMs: startsAtMs + 4 * MINUTE })]);
     await waitFor('the firing notification', () => sink.accepted.length === 1);
+    await notifier.waitForDeliveries();
     clock.move(6 * MINUTE);
     await sleep(SOME_FLUSHES_MS);
     expect(sink.accepted).toHaveLength(1);

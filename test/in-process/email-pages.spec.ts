@@ -37,7 +37,7 @@ async function fireAlert(global: object, templates = ''): Promise<Email> {
   const alert = { labels: { alertname: 'DiskFull', instance: 'db1' }, annotations: { tocsin_no_data: 'db1 is down' } };
   await notifier.request('POST', '/api/v2/alerts', [alert]);
   await notifier.pass(10_000);
-  await expect.poll(() => smtp.mails.length, { timeout: 30_000 }).toBe(2);
+  expect(smtp.mails).toHaveLength(2);
 
   const page = smtp.mails.find(({ to }) => to.includes('alice@example.org'));
   if (page === undefined) throw new Error('Alice got no email');

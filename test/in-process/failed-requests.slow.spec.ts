@@ -89,13 +89,12 @@ describe('a request that a webhook did not accept', () => {
     const oauth2 = { client_id: 'me', client_secret_file: file, token_url: provider.origin() };
     const payload = { json: secret, url: `{{ urlquery "${secret}" }}` };
     const { run, notifier, peer, readFailure } = await start(200, { payload, http_config: { oauth2 } });
-    // Reading the secret's file takes real time, which `pass` doesn't wait for.
-    await expect.poll(() => peer.requests).toHaveLength(1);
+    expect(peer.requests).toHaveLength(1);
     peer.answer = ({ body }, response) => void response.writeHead(400).end(body);
     await run.post('b', HOUR_MS);
     await notifier.pass(5 * MINUTE_MS);
     const redacted = expect.stringContaining('{"json":"<redacted>","url":"<redacted>"}');
-    await expect.poll(readFailure).toMatchObject({ error: redacted, request: { body: redacted } });
+    expect(await readFailure()).toMatchObject({ error: redacted, request: { body: redacted } });
   });
 
   it('is cut off and marked if it is large', async () => {

@@ -46,5 +46,5 @@ describe('two notifiers with Redis', () => {
     await cluster.pass(2_000);
     expect(await cluster.during(listPeopleOnCall(two))).toEqual(['alice', 'bob', 'carol', 'bob']);
     expect(listTold()).toEqual(['bob', 'carol']);
-  }, 120_000);
+  });
 });

@@ -13,7 +13,6 @@ afterEach(() => started.stopAll());
 
 const CONFIG = 'route:\n  receiver: ops\n  group_by: [alertname]\nreceivers: [{ name: ops }]\n';
 const BROKEN_CONFIG = CONFIG.replace('receiver: ops', 'receiver: oops');
-const POLL = { timeout: 15_000 };
 
 type Notifier = InProcessNotifier<MovableClock>;
 
@@ -72,7 +71,7 @@ describe('the health checks', () => {
     expect(await listProblems(notifier)).toEqual(['prometheus-eu has stopped sending']);
 
     // Senders are saved with a delay, and not at shutdown.
-    await expect.poll(() => notifier.readRow(SENDERS, 'prometheus-eu'), POLL).toMatch(/"intervalMs":\d/);
+    await expect.poll(() => notifier.readRow(SENDERS, 'prometheus-eu')).toMatch(/"intervalMs":\d/);
     await notifier.halt();
     await notifier.resume();
     expect((await readHealth(notifier)).status).toBe('pending');
@@ -110,7 +109,7 @@ describe('the health checks', () => {
     }
     notifier.clock.move(3_000);
     const listNames = async () => (await readHealth(notifier)).senders.map(({ name }) => name);
-    await expect.poll(listNames, POLL).toContain('host-149');
+    await expect.poll(listNames).toContain('host-149');
     expect(await listNames()).toHaveLength(100);
     expect(await listNames()).toContain('prometheus-eu');
   });
@@ -129,8 +128,8 @@ describe('the health checks', () => {
     await second.reload();
     clock.move(2_000);
     const listFailed = async () => (await readHealth(first)).members.filter(({ report }) => report?.reload.failure);
-    await expect.poll(listFailed, POLL).toMatchObject([{ role: 'notifier', isSelf: false }]);
+    await expect.poll(listFailed).toMatchObject([{ role: 'notifier', isSelf: false }]);
     clock.move(3_000);
-    await expect.poll(() => listProblems(first), POLL).toContain('prometheus-eu has stopped sending');
+    await expect.poll(() => listProblems(first)).toContain('prometheus-eu has stopped sending');
   });
 });

@@ -152,5 +152,5 @@ describe.each([
     );
     expect(kinds.size).toBeGreaterThan(5);
     expect(growing).toEqual([]);
-  }, 120_000);
+  });
 });

@@ -101,10 +101,8 @@ describe('a notification that was interrupted', () => {
     const run = await NotifierRun.start(started, config);
     const { notifier, sink } = run;
     await sink.behave({ kind: 'hang' });
-    notifier.pendingDeliveries = 1;
     await notifier.fire(['a']);
     await expect(notifier.halt()).rejects.toThrow('did not shut down gracefully');
-    notifier.pendingDeliveries = 0;
     await sink.behave({ kind: 'accept' });
     await notifier.pass(downMs);
     await notifier.start();

@@ -56,6 +56,7 @@ export interface Arrival {
 export class WebhookSink {
   readonly arrivals: Arrival[] = [];
   private readonly groups = new Map<string, Arrival[]>();
+  private readonly held = new Set<ServerResponse>();
   private behavior: SinkBehavior = { kind: 'accept' };
   private server: Server | null = null;
   private listener: (arrival: Arrival) => void = () => {};
@@ -75,6 +76,11 @@ export class WebhookSink {
   /** The requests that got a 200, in order. */
   get accepted(): Arrival[] {
     return this.arrivals.filter(({ status }) => status === 200);
+  }
+
+  /** The number of open requests that hang, or wait for `after`. */
+  get heldRequests(): number {
+    return this.held.size;
   }
 
   /** Values of the group label `group` seen so far. */
@@ -135,8 +141,11 @@ export class WebhookSink {
     const { behavior } = this;
     this.listener(arrival);
     if (behavior.kind === 'accept' && behavior.delayMs) await sleep(behavior.delayMs);
+    this.held.add(response);
+    response.once('close', () => this.held.delete(response));
     if (behavior.kind === 'accept') await behavior.after;
     if (behavior.kind === 'hang' || behavior.kind === 'refuse') return;
+    this.held.delete(response);
     arrival.status = behavior.kind === 'status' ? behavior.status : 200;
     if (behavior.kind === 'status' && behavior.retryAfter !== undefined) {
       response.setHeader('retry-after', behavior.retryAfter);
@@ -144,6 +153,7 @@ export class WebhookSink {
     response.writeHead(arrival.status).end();
     arrival.respondedAtMs = Date.now();
   }
+
   private record(arrival: Arrival): void {
     this.arrivals.push(arrival);
     const name = arrival.body.groupLabels['group'] ?? '';

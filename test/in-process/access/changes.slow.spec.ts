@@ -207,7 +207,9 @@ describe('a failed notification', () => {
     const dismiss = () => tocsin.call('DELETE', `${API}/failed-notifications/${id}`, alice);
     expect(await dismiss()).toMatchObject({ status: 403, text: 'You may act only on alerts with team="web".\n' });
 
-    await tocsin.call('POST', '/api/v2/alerts', root, [{ labels, endsAt: new Date().toISOString() }]);
+    await tocsin.call('POST', '/api/v2/alerts', root, [
+      { labels, endsAt: new Date(tocsin.clock.nowMs()).toISOString() },
+    ]);
     expect(await dismiss()).toMatchObject({ status: 200 });
   });
 });

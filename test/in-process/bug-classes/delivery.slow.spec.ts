@@ -151,10 +151,8 @@ describe('receiver that responds after 40 s', () => {
     const { notifier, sink } = run;
     let respond = (): void => {};
     await sink.behave({ kind: 'accept', after: new Promise((resolve) => (respond = resolve)) });
-    notifier.pendingDeliveries = 1;
     await notifier.fire(['a']);
     await notifier.pass(50_000);
-    notifier.pendingDeliveries = 0;
     respond();
     await notifier.pass(2 * MINUTE_MS);
     expect(run.attempts).toEqual(['10s firing a']);
@@ -168,13 +166,11 @@ describe('integrations of a receiver', () => {
     const { notifier, sink } = run;
     let respond = (): void => {};
     await sink.behave({ kind: 'accept', after: new Promise((resolve) => (respond = resolve)) });
-    notifier.pendingDeliveries = 3;
     await notifier.fire(['a', 'b', 'c']);
     await notifier.pass(10_000);
     await waitFor('the others', () => other.accepted.length === 3);
     expect(sink.accepted).toEqual([]);
     await waitFor('the attempts', () => sink.arrivals.length === 3);
-    notifier.pendingDeliveries = 0;
     respond();
     await sink.behave({ kind: 'accept' });
     await notifier.pass(MINUTE_MS);

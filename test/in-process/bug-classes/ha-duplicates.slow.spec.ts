@@ -1,117 +1,115 @@
-import { afterAll, describe, expect, it } from 'vitest';
-import { postAlerts } from '../../support/alertmanager-api';
-import { anAlert, toResolved } from '../../support/alerts';
-import { startRedis, type RedisEndpoint } from '../../support/redis';
+import { LEASE_MS } from '@tocsin/state/due-queue/due-queue';
+import { afterEach, describe, expect, it } from 'vitest';
+import { metric, postAlerts } from '../../support/alertmanager-api';
+import { anAlert, type PostableAlert, toResolved } from '../../support/alerts';
 import { Started } from '../../support/started';
-import { sleep, waitFor } from '../../support/wait-for';
-import { gist, WebhookSink } from '../../support/webhook-sink';
-import { InProcessNotifier } from '../support/in-process-notifier';
-import { MovableClock } from '../support/movable-clock';
+import { gist } from '../../support/webhook-sink';
+import { SimulatedCluster } from '../support/simulated-cluster';
 
 const started = new Started();
-afterAll(() => started.stopAll());
+afterEach(() => started.stopAll());
 
-const config = (url: string, delivery = '') => `
+const NAMES = Array.from({ length: 25 }, (_, index) => `a${index}`);
+
+function startCluster(notifiers: number, { delivery = '', groupInterval = '1s' } = {}): Promise<SimulatedCluster> {
+  const config = (url: string) => `
 global: { delivery: { ${delivery} } }
-route: { receiver: team, group_by: [alertname], group_wait: 500ms, group_interval: 1s, repeat_interval: 24h }
+route: { receiver: team, group_by: [alertname], group_wait: 500ms, group_interval: ${groupInterval}, repeat_interval: 24h }
 receivers:
   - { name: team, webhook_configs: [{ url: "${url}" }] }
 `;
-
-interface Cluster {
-  readonly notifiers: readonly InProcessNotifier[];
-  readonly sink: WebhookSink;
-  readonly redis: RedisEndpoint;
+  return started.add(SimulatedCluster.start(config, { graceMs: 30_000, notifiers }));
 }
 
-async function cluster(size: number, delivery?: string): Promise<Cluster> {
-  const redis = await started.add(startRedis());
-  const sink = await started.add(WebhookSink.start());
-  const notifiers: InProcessNotifier[] = [];
-  for (let count = 0; count < size; count++) {
-    notifiers.push(await started.add(InProcessNotifier.start(config(sink.url, delivery), new MovableClock(), redis)));
-  }
-  return { notifiers, sink, redis };
+function buildAlerts({ clock }: SimulatedCluster, names: readonly string[]): PostableAlert[] {
+  const startsAtMs = clock.nowMs();
+  return names.map((alertname) => anAlert({ alertname }, { startsAtMs, endsAtMs: startsAtMs + 3_600_000 }));
 }
 
-const gists = (sink: WebhookSink): string[] => sink.accepted.map((arrival) => gist(arrival)).sort();
+async function post(cluster: SimulatedCluster, alerts: PostableAlert[], notifiers = cluster.notifiers): Promise<void> {
+  await cluster.during(Promise.all(notifiers.map(({ url }) => postAlerts(url, alerts))));
+}
 
-// They mostly wait, so they wait together.
-describe.concurrent('notifiers that share a Redis (AM#1005, AM#2447, AM#4008, PR#3283, G#55938, G PR#64635)', () => {
+/** Waits for these notifications, and checks that no other follows, not even after a lease has expired. */
+async function expectOnly(cluster: SimulatedCluster, gists: readonly string[]): Promise<void> {
+  const { sink } = cluster;
+  await cluster.until('all notifications', () => sink.accepted.length >= gists.length);
+  await cluster.pass(LEASE_MS + 1_000);
+  expect(sink.accepted.map((arrival) => gist(arrival)).sort()).toEqual(gists.toSorted());
+}
+
+describe('notifiers that share a Redis (AM#1005, AM#2447, AM#4008, PR#3283, G#55938, G PR#64635)', () => {
+  const firing = NAMES.map((name) => `firing ${name}`);
+
   it('send one firing and one resolved notification for each group if all three receive every alert', async () => {
-    const { notifiers, sink } = await cluster(3);
-    const names = Array.from({ length: 25 }, (_, index) => `a${index}`);
-    const alerts = names.map((alertname) => anAlert({ alertname }));
-    await Promise.all(notifiers.map(({ url }) => postAlerts(url, alerts)));
-    await waitFor('all firing notifications', () => sink.accepted.length >= names.length);
-    await Promise.all(notifiers.map(({ url }) => postAlerts(url, alerts)));
-    await sleep(1_500);
-    expect(gists(sink)).toEqual(names.map((name) => `firing ${name}`).sort());
+    const cluster = await startCluster(3);
+    const alerts = buildAlerts(cluster, NAMES);
+    await post(cluster, alerts);
+    await cluster.recorded(NAMES.length);
+    await post(cluster, alerts);
+    await expectOnly(cluster, firing);
     // At different times, as senders with different clocks do.
-    for (const { url } of notifiers) {
-      await postAlerts(url, toResolved(alerts));
-      await sleep(200);
+    for (const notifier of cluster.notifiers) {
+      await post(cluster, toResolved(alerts, cluster.clock.nowMs()), [notifier]);
+      await cluster.pass(200);
     }
-    await waitFor('all resolved notifications', () => sink.accepted.length >= 2 * names.length);
-    await sleep(1_500);
-    expect(gists(sink)).toEqual(names.flatMap((name) => [`firing ${name}`, `resolved ${name}`]).sort());
+    await expectOnly(cluster, [...firing, ...NAMES.map((name) => `resolved ${name}`)]);
   });
 
   it('send each notification once while one of them stops and another one starts', async () => {
-    const { notifiers, sink, redis } = await cluster(2);
-    const names = Array.from({ length: 25 }, (_, index) => `a${index}`);
-    await postAlerts(
-      notifiers[0]?.url ?? '',
-      names.map((alertname) => anAlert({ alertname })),
-    );
-    const [, newer] = await Promise.all([
-      notifiers[0]?.halt(),
-      started.add(InProcessNotifier.start(config(sink.url), new MovableClock(), redis)),
-    ]);
-    await waitFor('all notifications', () => sink.accepted.length >= names.length);
-    await postAlerts(
-      newer.url,
-      names.map((alertname) => anAlert({ alertname })),
-    );
-    await sleep(1_500);
-    expect(gists(sink)).toEqual(names.map((name) => `firing ${name}`).sort());
+    const cluster = await startCluster(2);
+    const older = cluster.notifiers[0]!;
+    await post(cluster, buildAlerts(cluster, NAMES), [older]);
+    const halting = older.halt();
+    const newer = await cluster.addNotifier();
+    await cluster.during(halting);
+    await cluster.recorded(NAMES.length);
+    await post(cluster, buildAlerts(cluster, NAMES), [newer]);
+    await expectOnly(cluster, firing);
   });
 });
 
-describe.concurrent('failed notification in a cluster (AM#3865)', () => {
+describe('failed notification in a cluster (AM#3865)', () => {
   it('is retried by one notifier at a time, as often as without a cluster, and sent once', async () => {
-    const tries = async (size: number): Promise<WebhookSink> => {
-      const { notifiers, sink } = await cluster(size);
+    const countAttempts = async (size: number): Promise<number> => {
+      // A flush would replace the notification, and its backoff would start over.
+      const cluster = await startCluster(size, { groupInterval: '5m' });
+      const { sink } = cluster;
       await sink.behave({ kind: 'status', status: 500 });
-      await Promise.all(notifiers.map(({ url }) => postAlerts(url, [anAlert({ alertname: 'a' })])));
-      await waitFor('the first attempt', () => sink.arrivals.length > 0);
-      await sleep(3_000);
-      await sink.behave({ kind: 'accept' });
-      await waitFor('the notification', () => sink.accepted.length > 0);
-      await sleep(1_500);
-      return sink;
+      await post(cluster, buildAlerts(cluster, ['a']));
+      await cluster.until('the first attempt', () => sink.arrivals.length > 0);
+      // This ends halfway between two retries, at 10 s and 16 s.
+      await cluster.pass(13_000);
+      const failed = sink.arrivals.length;
+
+      const response = Promise.withResolvers<void>();
+      await sink.behave({ kind: 'accept', after: response.promise });
+      await cluster.until('another attempt', () => sink.arrivals.length > failed);
+      await cluster.pass(LEASE_MS + 1_000);
+      expect(sink.arrivals).toHaveLength(failed + 1);
+      response.resolve();
+      await expectOnly(cluster, ['firing a']);
+      return failed;
     };
-    const [alone, together] = await Promise.all([tries(1), tries(3)]);
-    expect(gists(together)).toEqual(['firing a']);
-    // The number of attempts varies slightly, because pauses are random.
-    expect(together.arrivals.length).toBeLessThanOrEqual(alone.arrivals.length + 6);
-    for (const [index, { atMs }] of together.arrivals.entries()) {
-      const before = together.arrivals[index - 1];
-      if (before !== undefined) expect(atMs).toBeGreaterThanOrEqual(before.respondedAtMs ?? Infinity);
-    }
+    const alone = await countAttempts(1);
+    expect(alone).toBe(7);
+    // The two other notifiers each get one attempt without a delay, in case only the first one is broken.
+    expect(await countAttempts(3)).toBeLessThanOrEqual(alone + 2);
   });
 
   it('is taken over by another notifier if the first one stops while its attempt hangs', async () => {
-    const { notifiers, sink } = await cluster(2, 'timeout: 2s');
+    const cluster = await startCluster(2, { delivery: 'timeout: 2s' });
+    const { notifiers, sink } = cluster;
     await sink.behave({ kind: 'hang' });
     // Only the first attempt hangs.
     sink.onArrival(() => void sink.behave({ kind: 'accept' }));
-    await postAlerts(notifiers[0]?.url ?? '', [anAlert({ alertname: 'a' })]);
-    await waitFor('an attempt', () => sink.arrivals.length > 0);
-    await notifiers[0]?.halt();
-    await waitFor('the notification', () => sink.accepted.length === 1, { limitMs: 20_000 });
-    await sleep(2_000);
-    expect(gists(sink)).toEqual(['firing a']);
-    expect(sink.arrivals.length).toBeLessThanOrEqual(2);
+    await post(cluster, buildAlerts(cluster, ['a']));
+    await cluster.until('an attempt', () => sink.arrivals.length > 0);
+    const inFlight = await Promise.all(
+      notifiers.map(({ url }) => metric(url, 'tocsin_deliveries_in_flight{integration="webhook"}')),
+    );
+    await cluster.during(notifiers[inFlight.indexOf(1)]!.halt());
+    await expectOnly(cluster, ['firing a']);
+    expect(sink.arrivals).toHaveLength(2);
   });
 });

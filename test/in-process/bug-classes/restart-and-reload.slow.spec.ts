@@ -67,11 +67,9 @@ describe('a notification whose receiver needs ten seconds', () => {
     await notifier.fire(['a']);
     const answered = new Promise<void>((answer) => notifier.clock.setTimer(30_000, answer));
     await sink.behave({ kind: 'accept', after: answered });
-    notifier.pendingDeliveries = 1;
     await notifier.pass(20_000);
     expect(run.attempts).toEqual(['20s firing a']);
     await notifier.halt();
-    notifier.pendingDeliveries = 0;
     await notifier.start();
     await notifier.pass(60_000);
     expect(run.attempts).toEqual(['20s firing a']);
@@ -98,14 +96,12 @@ receivers:
     const { notifier, sink } = run;
     const response = Promise.withResolvers<void>();
     await sink.behave({ kind: 'accept', after: response.promise });
-    notifier.pendingDeliveries = 1;
     await notifier.fire(['a']);
     await notifier.pass(5_000);
     await expect.poll(() => sink.arrivals).toHaveLength(1);
     await sink.behave({ kind: 'accept' });
     await notifier.reload(edit(sink.url));
     response.resolve();
-    notifier.pendingDeliveries = 0;
     await notifier.pass(10_000);
     expect(run.gists).toEqual(expected);
   });

@@ -6,13 +6,11 @@ import { randomRuns } from '@tocsin/common/testing/random-runs';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { postAlerts } from '../../support/alertmanager-api';
 import { anAlert } from '../../support/alerts';
-import { startRedis } from '../../support/redis';
 import { Started } from '../../support/started';
-import { sleep, waitFor } from '../../support/wait-for';
-import { gist, WebhookSink } from '../../support/webhook-sink';
-import { InProcessNotifier } from '../support/in-process-notifier';
-import { MovableClock } from '../support/movable-clock';
+import { gist } from '../../support/webhook-sink';
+import type { InProcessNotifier } from '../support/in-process-notifier';
 import { NotifierRun } from '../support/notifier-run';
+import { SimulatedCluster } from '../support/simulated-cluster';
 
 const started = new Started();
 afterEach(() => started.stopAll());
@@ -101,28 +99,26 @@ describe('silences', () => {
   });
 
   it('apply to the next flush of every notifier in a cluster, and so does their expiry (AM#3382, n9e#1028, n9e#1333, moira#619)', async () => {
-    const redis = await started.add(startRedis());
-    const sink = await started.add(WebhookSink.start());
-    const fast = config(sink.url).replace('30s', '1s');
-    const clock = new MovableClock();
-    const cluster: InProcessNotifier[] = [];
-    for (let count = 0; count < 3; count++) {
-      cluster.push(await started.add(InProcessNotifier.start(fast, clock, redis)));
-    }
-    const [one, two, three] = cluster as [InProcessNotifier, InProcessNotifier, InProcessNotifier];
+    const fast = (url: string) => config(url).replace('30s', '1s');
+    const cluster = await started.add(SimulatedCluster.start(fast, { graceMs: 30_000, notifiers: 3 }));
+    const { clock, sink } = cluster;
+    const [one, two, three] = cluster.notifiers as [InProcessNotifier, InProcessNotifier, InProcessNotifier];
     const names = Array.from({ length: 30 }, (_, index) => `a${index}`);
-    await postAlerts(
-      one.url,
-      names.map((alertname) => anAlert({ alertname })),
+    const times = { startsAtMs: clock.nowMs(), endsAtMs: clock.nowMs() + 3_600_000 };
+    await cluster.during(
+      postAlerts(
+        one.url,
+        names.map((alertname) => anAlert({ alertname }, times)),
+      ),
     );
+    // The silences are created in the last millisecond of `group_wait`.
+    await cluster.pass(times.startsAtMs + 9_999 - clock.nowMs());
     const ids = new Map<string, string>();
     for (const [index, name] of names.entries()) {
       if (index % 2 === 0) ids.set(name, await silence(index % 4 === 0 ? two : three, name));
     }
-    // Now all groups are due. The last silence was created just before.
-    clock.move(10_000);
-    await waitFor('notifications of alerts that are not silenced', () => sink.accepted.length >= 15);
-    await sleep(2_500);
+    await cluster.until('notifications of alerts that are not silenced', () => sink.accepted.length >= 15);
+    await cluster.pass(2_500);
     const received = () => sink.accepted.map((arrival) => gist(arrival)).sort();
     const odd = names.filter((name) => !ids.has(name)).map((name) => `firing ${name}`);
     expect(received()).toEqual(odd.sort());
@@ -130,7 +126,7 @@ describe('silences', () => {
       const response = await fetch(`${(name === 'a0' ? one : three).url}/api/v2/silence/${id}`, { method: 'DELETE' });
       expect(response.status).toBe(200);
     }
-    await waitFor('all notifications', () => sink.accepted.length === names.length);
+    await cluster.until('all notifications', () => sink.accepted.length === names.length);
     expect(received()).toEqual(names.map((name) => `firing ${name}`).sort());
   });
 
@@ -240,8 +236,8 @@ async function silence(notifier: InProcessNotifier, alertname: string): Promise<
     headers: { 'content-type': 'application/json' },
     body: JSON.stringify({
       matchers: [{ name: 'alertname', value: alertname, isRegex: false, isEqual: true }],
-      startsAt: new Date().toISOString(),
-      endsAt: new Date(Date.now() + 600_000).toISOString(),
+      startsAt: formatRfc3339Millis(notifier.clock.nowMs()),
+      endsAt: formatRfc3339Millis(notifier.clock.nowMs() + 600_000),
       createdBy: 'test',
       comment: 'test',
     }),

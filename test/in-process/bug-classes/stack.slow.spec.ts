@@ -1,25 +1,24 @@
+import { chunk, sumBy } from '@tocsin/common/collections';
 import { nullLog } from '@tocsin/common/log/log';
 import { machineClock } from '@tocsin/common/time/clock';
 import { LEASE_MS, POISON_INTERVAL_MS } from '@tocsin/state/due-queue/due-queue';
 import { openBackend } from '@tocsin/state/instance/backend';
 import { type AlertsMessage, alertsQueue } from '@tocsin/state/queue/alerts.queue';
 import { openBullmqConsumer, openBullmqProducer } from '@tocsin/state/testing/bullmq-queue';
-import { redisKeys } from '@tocsin/state/redis/redis-keys';
 import { Queue } from 'bullmq';
 import { Redis } from 'ioredis';
-import { afterAll, describe, expect, it } from 'vitest';
-import { postAlerts } from '../../support/alertmanager-api';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { getAlerts, metric, postAlerts } from '../../support/alertmanager-api';
 import { anAlert } from '../../support/alerts';
-import { type RedisEndpoint, startOwnRedis, startRedis } from '../../support/redis';
+import { type RedisEndpoint, startRedis } from '../../support/redis';
 import { Started } from '../../support/started';
-import { sleep, waitFor } from '../../support/wait-for';
-import { gist, WebhookSink } from '../../support/webhook-sink';
-import { InProcessNotifier } from '../support/in-process-notifier';
-import { MovableClock } from '../support/movable-clock';
+import { waitFor } from '../../support/wait-for';
+import { gist, type WebhookSink } from '../../support/webhook-sink';
 import { GROUP_INTERVAL_MS, GROUP_WAIT_MS, Pipeline } from '../support/pipeline';
+import { SimulatedCluster } from '../support/simulated-cluster';
 
 const started = new Started();
-afterAll(() => started.stopAll());
+afterEach(() => started.stopAll());
 
 const config = (url: string, by = 'alertname') => `
 route: { receiver: team, group_by: [${by}], group_wait: 300ms, group_interval: 1s, repeat_interval: 24h }
@@ -41,21 +40,15 @@ function message(slotMs: number, ...alertnames: string[]): AlertsMessage {
   return { v: 1, ruleGroupId: 'rules', slotMs, alerts } as unknown as AlertsMessage;
 }
 
-/** Waits until Redis has the records of this many notifications, and half a second more for the other notifiers. */
-async function waitForRecords({ url, prefix }: RedisEndpoint, count: number): Promise<void> {
-  const redis = new Redis(url);
-  const key = redisKeys(prefix).deliveredNotifications();
-  const recorded = async (): Promise<number> => {
-    const entries = await redis.xrange(key, '-', '+');
-    const records = entries.flatMap(([, fields]) => JSON.parse(fields[fields.indexOf('records') + 1] ?? '[]') as []);
-    return records.length;
-  };
-  try {
-    await waitFor('records of notifications', async () => (await recorded()) >= count);
-  } finally {
-    redis.disconnect();
-  }
-  await sleep(500);
+function startCluster(notifiers: number, toConfig: (url: string) => string = config): Promise<SimulatedCluster> {
+  return started.add(SimulatedCluster.start(toConfig, { graceMs: 30_000, notifiers }));
+}
+
+/** Posts alerts with these labels to the first notifier. */
+function fire(cluster: SimulatedCluster, labelSets: readonly Record<string, string>[]): Promise<void> {
+  const startsAtMs = cluster.clock.nowMs();
+  const alerts = labelSets.map((labels) => anAlert(labels, { startsAtMs, endsAtMs: startsAtMs + 3_600_000 }));
+  return cluster.during(postAlerts(cluster.notifiers[0]!.url, alerts));
 }
 
 async function redisBackend(place: RedisEndpoint) {
@@ -71,16 +64,17 @@ async function redisBackend(place: RedisEndpoint) {
   return backend;
 }
 
-// Most of them wait, so they wait together.
-describe.concurrent('work done twice (BMQ#439, OptimalBits/bull#1310, PR#311)', () => {
+describe('work done twice (BMQ#439, OptimalBits/bull#1310, PR#311)', () => {
   it('on the same alerts message leads to one notification', async () => {
-    const redis = await started.add(startRedis());
-    const sink = await started.add(WebhookSink.start());
-    const start = () => started.add(InProcessNotifier.start(config(sink.url), new MovableClock(), redis));
-    await start();
-    await start();
-    const backend = await redisBackend(redis);
-    const slotMs = Date.now();
+    const cluster = await startCluster(2);
+    const { sink } = cluster;
+    const backend = await redisBackend(cluster.place);
+    const slotMs = cluster.clock.nowMs();
+    const countReceived = async (): Promise<number> => {
+      const series = 'alertmanager_alerts_received_total{status="firing",version="queue"}';
+      const counts = await Promise.all(cluster.notifiers.map(({ url }) => metric(url, series)));
+      return sumBy(counts, (count) => count ?? 0);
+    };
     // Each copy has its own key, so that none of them replaces another.
     for (let copy = 0; copy < 3; copy++) {
       const producer = openBullmqProducer({
@@ -90,10 +84,11 @@ describe.concurrent('work done twice (BMQ#439, OptimalBits/bull#1310, PR#311)', 
       });
       await producer.add(message(slotMs, 'a', 'b'));
       await producer.close();
-      await sleep(400);
+      await waitFor('the copy to be received', async () => (await countReceived()) >= 2 * (copy + 1));
+      await cluster.pass(1_500);
     }
-    await waitFor('both notifications', () => sink.accepted.length >= 2);
-    await sleep(2_500);
+    await cluster.until('both notifications', () => sink.accepted.length >= 2);
+    await cluster.pass(2_500);
     expect(gists(sink)).toEqual(['firing a', 'firing b']);
   });
 
@@ -119,7 +114,7 @@ describe.concurrent('work done twice (BMQ#439, OptimalBits/bull#1310, PR#311)', 
   });
 });
 
-describe.concurrent('failed job', () => {
+describe('failed job', () => {
   it('does not prevent jobs of later evaluations (BMQ#977, BMQ#1662)', async () => {
     const redis = await started.add(startRedis());
     const backend = await redisBackend(redis);
@@ -155,26 +150,24 @@ describe.concurrent('failed job', () => {
   });
 });
 
-describe.concurrent('group that is due while Redis is unavailable', () => {
+describe('group that is due while Redis is unavailable', () => {
   it('is notified once Redis is available again (BMQ#1658)', async () => {
-    const redis = await started.add(startOwnRedis());
-    const sink = await started.add(WebhookSink.start());
-    const slow = config(sink.url).replace('group_wait: 300ms', 'group_wait: 2s');
-    const one = await started.add(InProcessNotifier.start(slow, new MovableClock(), redis));
-    await postAlerts(one.url, [anAlert({ alertname: 'a' })]);
+    const cluster = await startCluster(1, (url) => config(url).replace('group_wait: 300ms', 'group_wait: 2s'));
+    const { sink } = cluster;
+    await fire(cluster, [{ alertname: 'a' }]);
     // Redis hangs when the group is due, but for less than the grace period.
-    redis.process?.signal('SIGSTOP');
-    await sleep(3_500);
+    await cluster.interruptRedis('SIGSTOP');
+    await cluster.pass(3_500);
     expect(sink.accepted).toEqual([]);
-    redis.process?.signal('SIGCONT');
+    await cluster.resumeRedis();
     // Claims pause for 4 s after Redis stopped responding, so that notifiers can first record what they have sent.
-    await waitFor('the notification', () => sink.accepted.length === 1);
-    await sleep(1_500);
+    await cluster.until('the notification', () => sink.accepted.length === 1);
+    await cluster.pass(1_500);
     expect(gists(sink)).toEqual(['firing a']);
   });
 });
 
-describe.concurrent('notification that crashes the process (OptimalBits/bull#1822)', () => {
+describe('notification that crashes the process (OptimalBits/bull#1822)', () => {
   class Killed extends Error {}
 
   it('does not delay others, and is retried with the fallback message, then once a minute', async () => {
@@ -211,42 +204,30 @@ describe.concurrent('notification that crashes the process (OptimalBits/bull#182
   });
 });
 
-describe.concurrent('Redis that lost its data', () => {
+describe('Redis that lost its data', () => {
   it('is restored without resolved or repeated notifications', async () => {
-    const redis = await started.add(startRedis());
-    const sink = await started.add(WebhookSink.start());
-    const one = await started.add(InProcessNotifier.start(config(sink.url), new MovableClock(), redis));
-    await postAlerts(
-      one.url,
-      ['a', 'b', 'c'].map((alertname) => anAlert({ alertname })),
-    );
-    await waitFor('all notifications', () => sink.accepted.length === 3);
-    await waitForRecords(redis, 3);
-    const admin = new Redis(redis.url);
-    for await (const keys of admin.scanStream({ match: `*${redis.prefix}*`, count: 1_000 })) {
-      if ((keys as string[]).length > 0) await admin.unlink(...(keys as string[]));
-    }
-    admin.disconnect();
-    await sleep(3_000);
+    const cluster = await startCluster(1);
+    const { sink } = cluster;
+    await fire(cluster, [{ alertname: 'a' }, { alertname: 'b' }, { alertname: 'c' }]);
+    await cluster.recorded(3);
+    await cluster.operator.flushall();
+    await cluster.pass(10_000);
     expect(gists(sink)).toEqual(['firing a', 'firing b', 'firing c']);
-    const alerts = (await (await fetch(`${one.url}/api/v2/alerts`)).json()) as unknown[];
-    expect(alerts).toHaveLength(3);
+    expect(await getAlerts(cluster.notifiers[0]!.url)).toHaveLength(3);
   });
 });
 
 describe('Redis commands for thousands of alerts', () => {
   it('are batched, limited in size, and read no complete sets (AM#924, AM#3297)', async () => {
-    const redis = await started.add(startOwnRedis(['--appendonly', 'no']));
-    const sink = await started.add(WebhookSink.start());
-    const one = await started.add(InProcessNotifier.start(config(sink.url, 'group'), new MovableClock(), redis));
-    const admin = new Redis(redis.url);
-    const alerts = Array.from({ length: 4_000 }, (_, index) =>
-      anAlert({ alertname: `a${index}`, group: `g${index % 20}` }),
-    );
+    const cluster = await startCluster(1, (url) => config(url, 'group'));
+    const { sink, operator: admin } = cluster;
+    const alerts = Array.from({ length: 4_000 }, (_, index) => ({ alertname: `a${index}`, group: `g${index % 20}` }));
     await admin.config('RESETSTAT');
-    for (let from = 0; from < alerts.length; from += 500) await postAlerts(one.url, alerts.slice(from, from + 500));
-    await waitFor('all groups', () => sink.accepted.length >= 20, { limitMs: 20_000 });
-    await sleep(1_500);
+    const sendCommand = vi.spyOn(Redis.prototype, 'sendCommand');
+    onTestFinished(() => sendCommand.mockRestore());
+    for (const batch of chunk(alerts, 500)) await fire(cluster, batch);
+    await cluster.until('all groups', () => sink.accepted.length >= 20);
+    await cluster.pass(1_500);
     const stats = await admin.info('commandstats');
     const calls = (command: string): number =>
       Number(new RegExp(`cmdstat_${command}:calls=(\\d+)`).exec(stats)?.[1] ?? 0);
@@ -258,9 +239,8 @@ describe('Redis commands for thousands of alerts', () => {
     const trips = ['evalsha', 'eval', 'fcall'].reduce((sum, command) => sum + calls(command), 0);
     expect(trips).toBeLessThan(alerts.length / 4);
     // A large command blocks Redis for all clients.
-    const largest = Number(/client_recent_max_input_buffer:(\d+)/.exec(await admin.info('clients'))?.[1]);
+    const largest = Math.max(...sendCommand.mock.calls.map(([{ args }]) => args.join('').length));
     expect(largest).toBeGreaterThan(10_000);
     expect(largest).toBeLessThan(1_500_000);
-    admin.disconnect();
   });
 });

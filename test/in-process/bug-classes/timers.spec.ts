@@ -84,12 +84,10 @@ async function slowReceiver() {
   const { notifier, sink } = run;
   let release = (): void => {};
   await sink.behave({ kind: 'accept', after: new Promise((resolve) => (release = resolve)) });
-  notifier.pendingDeliveries = 1;
   await notifier.fire(['a'], { team: 'a' });
   await notifier.pass(10_000);
   await waitFor('the attempt', () => sink.arrivals.length === 1);
   const respond = async (): Promise<void> => {
-    notifier.pendingDeliveries = 0;
     release();
     await sink.behave({ kind: 'accept' });
   };

@@ -14,7 +14,6 @@ describe('a page that waits for the default limit on concurrent requests', () =>
     const run = await PagingRun.start(started, (url) => [{ webhook: `${url}/push` }]);
     const { notifier } = run;
     run.heldResponses = [];
-    notifier.pendingDeliveries = DEFAULT_IN_FLIGHT;
     await notifier.fire(Array.from({ length: DEFAULT_IN_FLIGHT }, (_, index) => `Hanging${index}`));
     await notifier.pass(100);
     await notifier.fire(['DiskFull']);

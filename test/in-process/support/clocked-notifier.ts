@@ -9,10 +9,8 @@ import type { DiskStore } from '@tocsin/state/disk/disk-store';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import type { AlertsMessage } from '@tocsin/state/queue/alerts.queue';
 import { TempDirectory } from '../../support/temp-directory';
+import { type HoldingReceiver, waitForAttempts } from './running-attempts';
 import { StoredDueQueue } from './stored-due-queue';
-
-/** Maximum number of checks whether a notifier is idle; one per ms while it waits for the network. */
-const MAX_CHECKS = 20_000;
 
 /** Number of checks after which due work counts as held back by a rate limit or `Retry-After`. */
 const HELD_BACK_CHECKS = 15;
@@ -33,8 +31,8 @@ export class ClockedNotifier {
   private readonly directory = new TempDirectory();
   private readonly dueQueues = [new StoredDueQueue('due-log-groups'), new StoredDueQueue('due-log-deliveries')];
   private running: RunningNotifier | null = null;
-  /** The number of deliveries that the test leaves without a response. The notifier counts as idle in spite of them. */
-  pendingDeliveries = 0;
+  /** The notifier counts as idle in spite of the requests that this receiver holds. */
+  receiver: HoldingReceiver | null = null;
 
   constructor(
     readonly clock: FakeClock,
@@ -142,6 +140,9 @@ export class ClockedNotifier {
   }
 
   async passTo(ms: number): Promise<void> {
+    // The test may just have released a response.
+    await settle();
+    if (await waitForAttempts(this.seen, this.receiver)) await this.waitUntilIdle();
     while (this.clock.fireNext(ms)) await this.waitUntilIdle();
     this.clock.set(ms);
   }
@@ -154,6 +155,7 @@ export class ClockedNotifier {
     await settle();
     for (let checks = 1; !isStopped; checks++) {
       while (this.clock.fireNext(this.clock.nowMs())) await settle();
+      await waitForAttempts(this.seen, this.receiver);
       await realTime(1);
       // It waits for a timeout.
       if (checks % CHECKS_PER_TIMER === 0) this.clock.fireNext(Infinity);
@@ -170,26 +172,16 @@ export class ClockedNotifier {
   /** Waits until nothing is left to do at this instant. */
   private async waitUntilIdle(): Promise<void> {
     await settle();
-    let waiting = 0;
-    for (let checks = 0; waiting < HELD_BACK_CHECKS; checks++) {
-      const state = this.readActivity();
-      if (state === 'idle') return;
-      waiting = state === 'waiting' ? waiting + 1 : 0;
-      if (checks > MAX_CHECKS) throw new Error('the notifier does not become idle');
+    for (let checks = 0; checks < HELD_BACK_CHECKS; checks++) {
+      if (await waitForAttempts(this.seen, this.receiver)) checks = 0;
+      else if (!this.hasDueWork()) return;
       while (this.clock.fireNext(this.clock.nowMs())) await settle();
-      // Work in progress waits for the network. Due work starts immediately, or is held back.
-      if (state === 'busy') await realTime(1);
       await settle();
     }
   }
 
-  /** `idle`: no group or delivery is due or in progress. `waiting`: something is due, and nothing is in progress. */
-  private readActivity(): 'idle' | 'waiting' | 'busy' {
-    const nowMs = this.seen.nowMs();
-    const work = this.dueQueues.flatMap((queue) => queue.read(this.store));
-    const inProgress = work.filter(({ isInProgress }) => isInProgress).length;
-    const isDue = work.some(({ dueMs, isInProgress }) => !isInProgress && dueMs <= nowMs);
-    if (inProgress > this.pendingDeliveries) return 'busy';
-    return isDue ? 'waiting' : 'idle';
+  /** Returns whether a flush or delivery is due. It stays due in the store while it is in progress. */
+  private hasDueWork(): boolean {
+    return this.dueQueues.some((queue) => queue.readFirstDueMs(this.store) <= this.seen.nowMs());
   }
 }

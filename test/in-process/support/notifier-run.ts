@@ -15,6 +15,7 @@ export class NotifierRun {
     readonly notifier: ClockedNotifier,
     readonly sink: WebhookSink,
   ) {
+    notifier.receiver = sink;
     sink.onArrival((arrival) => this.instants.set(arrival, notifier.clock.nowMs()));
   }
 

@@ -31,7 +31,9 @@ export class PagingRun {
   /** The headers of all responses. */
   readonly headers: Record<string, string> = {};
 
-  private constructor(readonly notifier: ClockedNotifier) {}
+  private constructor(readonly notifier: ClockedNotifier) {
+    notifier.receiver = this;
+  }
 
   /** Bob, Carol, and Dave have a webhook each. `contacts` gets the URL below which it can add others for Alice. */
   static async start(
@@ -64,6 +66,10 @@ export class PagingRun {
     return run;
   }
 
+  get heldRequests(): number {
+    return this.heldResponses?.length ?? 0;
+  }
+
   /** Returns what arrived, such as `180s phone`, in the order of time and then of the alphabet. */
   get log(): string[] {
     const sorted = this.arrivals.toSorted((a, b) => a.seconds - b.seconds || a.contact.localeCompare(b.contact));
@@ -81,7 +87,6 @@ export class PagingRun {
   async releaseResponses(): Promise<void> {
     for (const respond of this.heldResponses ?? []) respond();
     this.heldResponses = null;
-    this.notifier.pendingDeliveries = 0;
     await this.notifier.request('GET', '/api/v2/status');
   }
 

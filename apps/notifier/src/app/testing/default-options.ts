@@ -2,7 +2,7 @@ import { nullLog } from '@tocsin/common/log/log';
 import { NO_BUILD } from '@tocsin/common/testing/no-build';
 import type { NotifierOptions } from '../notifier-options';
 
-/** The defaults of the flags, but with a free port. */
+/** The defaults of the flags, but with a free port, and without randomness in the delays between retries. */
 export const DEFAULT_OPTIONS: Omit<NotifierOptions, 'configFile' | 'instance' | 'backend'> = {
   listen: [{ host: '127.0.0.1', port: 0 }],
   externalUrl: undefined,
@@ -21,6 +21,7 @@ export const DEFAULT_OPTIONS: Omit<NotifierOptions, 'configFile' | 'instance' | 
   heapLimitBytes: 4 * 2 ** 30,
   dispatchStartDelayMs: 0,
   getUptimeMs: () => 0,
+  jitter: { next: () => 0.5 },
   restartTimersOnReload: false,
   getConcurrency: 8,
   webTimeoutMs: null,
