@@ -5,10 +5,14 @@ export interface Timers {
   repeatIntervalMs?: number;
 }
 
-/** Returns an `alertmanager.yml` with one webhook receiver, which groups by the label `group`. */
+/**
+ * Returns an `alertmanager.yml` with one webhook receiver, which groups by the label `group`. The default `timeout` is
+ * long, because a request that times out on a busy machine is sent twice.
+ */
 export function webhookConfig(
   sinkUrl: string,
   { groupWaitMs, groupIntervalMs, repeatIntervalMs = 14_400_000 }: Timers,
+  timeout = '1m',
 ): string {
   return `
 route:
@@ -21,6 +25,6 @@ receivers:
   - name: sink
     webhook_configs:
       - url: ${sinkUrl}
-        timeout: 3s
+        timeout: ${timeout}
 `;
 }

@@ -1,4 +1,4 @@
-import { waitedMs } from './process-usage';
+import { readWaitsByThread } from './process-usage';
 import { type Stoppable } from './started';
 
 const EVERY_MS = 100;
@@ -7,7 +7,7 @@ const EVERY_MS = 100;
 export class CpuWaits implements Stoppable {
   /** Total wait at increasing times. */
   private readonly seen: { readonly atMs: number; readonly totalMs: number }[] = [{ atMs: 0, totalMs: 0 }];
-  private readonly byPid = new Map<number, number>();
+  private readonly byPid = new Map<number, Map<number, number>>();
   private readonly timer = setInterval(() => this.measure(), EVERY_MS).unref();
 
   /** @param pids the current processes */
@@ -29,9 +29,10 @@ export class CpuWaits implements Stoppable {
   private measure(): void {
     let totalMs = this.seen.at(-1)?.totalMs ?? 0;
     for (const pid of this.pids()) {
-      const ownMs = waitedMs(pid);
-      totalMs += Math.max(0, ownMs - (this.byPid.get(pid) ?? 0));
-      this.byPid.set(pid, ownMs);
+      // The thread that has waited longest counts. It may be the one that writes to the disk.
+      const [before, waits] = [this.byPid.get(pid), readWaitsByThread(pid)];
+      totalMs += Math.max(0, ...Array.from(waits, ([thread, ms]) => ms - (before?.get(thread) ?? 0)));
+      this.byPid.set(pid, waits);
     }
     this.seen.push({ atMs: Date.now(), totalMs });
   }

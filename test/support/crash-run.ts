@@ -26,6 +26,9 @@ export interface CrashRun {
 
 const GROUP_EVERY_MS = 250;
 
+/** No more groups are added once a start takes this long. Otherwise, a slower machine would get more work. */
+const SLOW_START_MS = 3_000;
+
 /** What a crash is to interrupt: a delivery, a flush, or anything. */
 const TARGETS = ['delivery', 'flush', 'anything'] as const;
 
@@ -37,11 +40,16 @@ export async function crashRun({ random, sink, timers, urls, victims, crashes }:
   const scenarios: Promise<string[]>[] = [];
   let latest: GroupScenario | undefined;
   let isDone = false;
+  const isStartSlow = (): boolean =>
+    downtime.crashes.some(
+      ({ killedAtMs, readyAtMs }) => readyAtMs === Infinity && Date.now() > killedAtMs + SLOW_START_MS,
+    );
   const starting = (async () => {
     for (let n = 0; !isDone; n++) {
       latest = new GroupScenario(`group-${n}`, sink, timers, downtime);
       scenarios.push(problemsOf(latest, urls));
-      await sleep(GROUP_EVERY_MS);
+      do await sleep(GROUP_EVERY_MS);
+      while (isStartSlow());
     }
   })();
 

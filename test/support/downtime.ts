@@ -36,9 +36,9 @@ export class Downtime {
 
   /** Whether the sender may have been killed before it recorded this notification. */
   wasInFlight(atMs: number, respondedAtMs: number | null, recordMs: number): boolean {
-    return this.crashes.some(({ killedAtMs }) => {
+    return this.crashes.some(({ killedAtMs, readyAtMs }) => {
       // Data that the killed process had already sent arrives shortly after the crash.
-      const sentBeforeDeath = atMs <= killedAtMs + recordMs;
+      const sentBeforeDeath = atMs <= killedAtMs + recordMs + this.waits.between(killedAtMs, Math.min(atMs, readyAtMs));
       if (!sentBeforeDeath || respondedAtMs === null) return sentBeforeDeath;
       return respondedAtMs + recordMs + this.waits.between(respondedAtMs, killedAtMs) >= killedAtMs;
     });

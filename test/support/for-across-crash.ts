@@ -1,4 +1,5 @@
 import { expect } from 'vitest';
+import { type Crash } from './downtime';
 import { type FakeQueryApi } from './fake-query-api';
 import { type Random } from './random';
 import { type WebhookSink } from './webhook-sink';
@@ -6,6 +7,7 @@ import { sleep, waitFor } from './wait-for';
 
 /** Number of evaluations from the first with a result to the one in which the alert fires. */
 const EVALUATIONS_TO_FIRE = 9;
+const INTERVAL_MS = 1_000;
 
 /** A rule that fires after eight seconds; evaluated every second. */
 export const FOR_RULES = `
@@ -31,23 +33,32 @@ export interface EvaluatorUnderCrash {
  *  instead of seconds, because the duration of a restart does not count towards `for`. */
 export async function expectForIsKept({ sink, datasource, random, crash }: EvaluatorUnderCrash): Promise<void> {
   datasource.setResults(() => [{ labels: { __name__: 'slow' }, value: 1 }]);
-  let countBefore = 0;
+  const crashes: Crash[] = [];
   for (const count of [3, 7]) {
-    await waitFor(`${count} evaluations`, () => countEvaluations(datasource) >= count, { limitMs: 30_000 });
+    await waitFor(`${count} evaluations`, () => listEvaluationTimes(datasource).length >= count);
     await sleep(random.integer(0, 900));
+    const killedAtMs = Date.now();
     await crash();
-    countBefore = countEvaluations(datasource);
+    crashes.push({ killedAtMs, readyAtMs: Date.now() });
   }
-  await waitFor('the alert to fire', () => sink.accepted.length > 0, { limitMs: 30_000 });
-  const count = countEvaluations(datasource);
+  const alert = await waitFor('the alert to fire', () => sink.accepted[0]?.body.alerts[0]);
+  const times = listEvaluationTimes(datasource).filter((timeMs) => timeMs <= Date.parse(alert.startsAt));
+  // The evaluations that a busy evaluator skips while it is running count, too.
+  const count = times.reduce((sum, timeMs, at) => {
+    const beforeMs = times[at - 1] ?? timeMs - INTERVAL_MS;
+    const wasDown = crashes.some(({ killedAtMs, readyAtMs }) => killedAtMs < timeMs && readyAtMs > beforeMs);
+    return sum + (wasDown ? 1 : (timeMs - beforeMs) / INTERVAL_MS);
+  }, 0);
+  const sinceCrashes = times.filter((timeMs) => crashes.every(({ readyAtMs }) => timeMs > readyAtMs));
   expect(count, 'evaluations until it fired: fewer than `for` needs').toBeGreaterThanOrEqual(EVALUATIONS_TO_FIRE - 1);
-  expect(count - countBefore, 'evaluations after the last crash: `for` started over').toBeLessThan(
+  expect(sinceCrashes.length, 'evaluations after the last crash: `for` started over').toBeLessThan(
     EVALUATIONS_TO_FIRE - 1,
   );
 }
 
-function countEvaluations(datasource: FakeQueryApi): number {
-  return new Set(datasource.seen.map(({ evaluationTimeMs }) => evaluationTimeMs)).size;
+function listEvaluationTimes({ seen }: FakeQueryApi): number[] {
+  const times = seen.filter(({ expr }) => expr === 'slow > 0').map(({ evaluationTimeMs }) => evaluationTimeMs);
+  return [...new Set(times)].sort((a, b) => a - b);
 }
 
 /** Crashes just after the evaluation in which the alert resolves. The resolved notification must not be lost. */

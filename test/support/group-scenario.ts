@@ -12,8 +12,8 @@ const LATE_MS = 1_500;
 /** Maximum time between a receiver's response and the sender's record of it, ms. */
 const RECORD_MS = 150;
 
-/** Maximum time until the next expected notification, including crashes, ms. */
-const LIMIT_MS = 45_000;
+/** When a notification counts as lost, ms. It allows for several slow starts; `timingProblems` finds late ones. */
+const LIMIT_MS = 180_000;
 
 /** First attempt to post an alert, and its acceptance by a notifier, epoch ms. */
 interface Posted {

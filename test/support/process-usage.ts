@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 
 /** Clock ticks a second in /proc/<pid>/stat; 100 on every Linux that matters here. */
 const TICKS_PER_SECOND = 100;
@@ -34,6 +34,15 @@ export function waitedMs(pid: number): number {
     return Number(readFileSync(`/proc/${pid}/schedstat`, 'utf8').split(' ')[1]) / 1e6;
   } catch {
     return 0;
+  }
+}
+
+/** Returns `waitedMs` for each thread of a process, by thread ID. Empty if the process has ended. */
+export function readWaitsByThread(pid: number): Map<number, number> {
+  try {
+    return new Map(readdirSync(`/proc/${pid}/task`).map((id) => [Number(id), waitedMs(Number(id))]));
+  } catch {
+    return new Map();
   }
 }
 

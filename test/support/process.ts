@@ -12,7 +12,7 @@ export interface ProcessOptions {
   cwd?: string;
   /** How many `Listening on` lines to wait for. Default 1. */
   listeners?: number;
-  /** Default 30 000. */
+  /** Default 120 000. */
   startLimitMs?: number;
 }
 
@@ -79,7 +79,7 @@ export class RunningProcess {
   /** Starts a program and waits until it has announced its listeners. */
   static async start(options: ProcessOptions): Promise<RunningProcess> {
     const running = await RunningProcess.spawn(options);
-    const { listeners = 1, startLimitMs = 30_000 } = options;
+    const { listeners = 1, startLimitMs = 120_000 } = options;
     try {
       await waitFor(
         () => `${running.name} to listen; it printed:\n${running.output}`,

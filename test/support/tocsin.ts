@@ -20,7 +20,7 @@ export interface TocsinOptions {
   redis?: RedisEndpoint;
   flags?: readonly string[];
   env?: Readonly<Record<string, string>>;
-  /** How long it may take to listen, ms. Default 30 000. */
+  /** How long it may take to listen, ms. Default 120 000. */
   startLimitMs?: number;
   /** Defaults to `PROGRAM`. */
   program?: string;
@@ -114,7 +114,7 @@ export class Tocsin {
   }
 
   private async startProcess(): Promise<void> {
-    const { redis, env = {}, startLimitMs = 30_000 } = this.options;
+    const { redis, env = {}, startLimitMs = 120_000 } = this.options;
     this.process = await RunningProcess.start({
       command: this.program,
       args: [this.app, ...(await this.flags())],

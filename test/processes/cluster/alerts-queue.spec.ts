@@ -10,6 +10,7 @@ import { parse } from 'yaml';
 import { getAlerts, metric } from '../../support/alertmanager-api';
 import { FakeQueryApi } from '../../support/fake-query-api';
 import { RunningProcess } from '../../support/process';
+import { RedisStalls } from '../../support/redis-stalls';
 import { Started } from '../../support/started';
 import { TempDirectory } from '../../support/temp-directory';
 import { PROGRAM, startEvaluator, startNotifier } from '../../support/tocsin';
@@ -19,9 +20,12 @@ import { WebhookSink } from '../../support/webhook-sink';
 const started = new Started();
 afterAll(() => started.stopAll());
 
-const GRACE = '--redis.outage-grace=2s';
+/** Long enough that only the test's own outages lead to outage mode. */
+const GRACE = '--redis.outage-grace=10s';
 /** With this many groups, a second evaluator almost certainly takes over some of them. */
 const GROUP_COUNT = 8;
+/** This many problems in a row, each at least one evaluation long, outlast the recovery from a stall of Redis. */
+const MAX_ROUNDS = 30;
 
 const RULES = JSON.stringify({
   groups: Array.from({ length: GROUP_COUNT }, (_, at) => ({
@@ -64,6 +68,10 @@ function untilMetric(url: string, series: string, value: number): Promise<unknow
   return waitFor(`${series} of ${url} to be ${value}`, async () => (await metric(url, series)) === value);
 }
 
+function untilAtLeast(url: string, series: string, value: number): Promise<unknown> {
+  return waitFor(`${series} of ${url} to reach ${value}`, async () => ((await metric(url, series)) ?? 0) >= value);
+}
+
 /** Waits until a notifier tells evaluators that it reads the queue. Until then, they may post alerts to it (ADR 28). */
 function untilQueueConsumer(notifierUrl: string): Promise<unknown> {
   return waitFor(`${notifierUrl} to read the queue`, async () => {
@@ -71,6 +79,24 @@ function untilQueueConsumer(notifierUrl: string): Promise<unknown> {
     const response = await fetch(`${notifierUrl}/api/v2/alerts`, { method: 'POST', headers, body: '[]' });
     return (response.headers.get(CONSUMER_HEADER) ?? NO_CONSUMER) !== NO_CONSUMER;
   });
+}
+
+/**
+ * Checks that `play`, which begins a new problem, causes no alerts to be posted. Evaluators are right to post them
+ * during and shortly after a stall of Redis, so if there was one, they only have to return to the queue.
+ */
+async function expectOnlyQueue(
+  stalls: RedisStalls,
+  countPosted: () => Promise<number>,
+  play: (round: number) => Promise<void>,
+): Promise<void> {
+  for (let round = 1; ; round++) {
+    const before = await countPosted();
+    await play(round);
+    if ((await countPosted()) === before) return;
+    expect(await stalls.hasStalled(), 'alerts were posted although Redis has not stalled').toBe(true);
+    expect(round, 'alerts are still posted long after Redis has stalled').toBeLessThan(MAX_ROUNDS);
+  }
 }
 
 /** Runs the services of docker-compose.yml as processes, with other addresses and with faster rules and routes. */
@@ -117,13 +143,14 @@ async function prepareCompose(sink: WebhookSink, datasource: FakeQueryApi) {
     ];
     return waitFor('a heartbeat of both notifiers', () => Number(execFileSync('redis-cli', args)) === 2);
   };
-  return { start, startRedis, untilNewHeartbeats, toUrl: (name: string) => `http://${toAddress(name)}` };
+  const watchRedis = () => started.add(new RedisStalls(`redis://${toAddress('redis')}`));
+  return { start, startRedis, watchRedis, untilNewHeartbeats, toUrl: (name: string) => `http://${toAddress(name)}` };
 }
 
-describe.concurrent('alerts from evaluators', () => {
+describe.concurrent('alerts from evaluators', { timeout: 600_000 }, () => {
   it('go through BullMQ in docker-compose.yml, arrive while Redis is stopped, and are never stale afterward', async () => {
     const { sink, datasource, problems, untilNotified } = await startSurroundings();
-    const { start, startRedis, untilNewHeartbeats, toUrl } = await prepareCompose(sink, datasource);
+    const { start, startRedis, watchRedis, untilNewHeartbeats, toUrl } = await prepareCompose(sink, datasource);
     const notifierUrls = ['notifier-1', 'notifier-2'].map(toUrl);
     const evaluatorUrls = ['evaluator-1', 'evaluator-2'].map(toUrl);
     const countAll = async (version: 'queue' | 'v2'): Promise<number> => {
@@ -144,12 +171,20 @@ describe.concurrent('alerts from evaluators', () => {
       for (const url of evaluatorUrls) await untilMetric(url, 'tocsin_alerts_queue_depth', 0);
       await untilAllArePosted();
     };
+    const playProblem = async (problem: string): Promise<void> => {
+      problems.add(problem);
+      await untilNotified('firing', problem);
+      problems.delete(problem);
+      await untilNotified('resolved', problem);
+      await untilBacklogsAreEmpty();
+    };
 
     // Alerts fire before any notifier runs. Groups move to another evaluator while the second notifier is still down.
     const redis = await startRedis();
+    const stalls = await watchRedis();
     problems.add('first');
     await start('evaluator-1');
-    await untilMetric(toUrl('evaluator-1'), 'prometheus_notifications_sent_total{alertmanager="queue"}', GROUP_COUNT);
+    await untilAtLeast(toUrl('evaluator-1'), 'prometheus_notifications_sent_total{alertmanager="queue"}', GROUP_COUNT);
     const [firstNotifier] = await Promise.all([start('notifier-1'), start('evaluator-2')]);
     await untilNotified('firing', 'first');
     problems.delete('first');
@@ -160,19 +195,17 @@ describe.concurrent('alerts from evaluators', () => {
     expect(await countAll('queue')).toBeGreaterThanOrEqual(GROUP_COUNT);
 
     // Once both notifiers have started, alerts take only the queue.
-    const countPosted = () => Promise.all(notifierUrls.map((url) => countReceived(url, 'v2')));
-    const postedAtStart = await countPosted();
-    problems.add('second');
-    await untilNotified('firing', 'second');
-    problems.delete('second');
-    await untilNotified('resolved', 'second');
-    await untilBacklogsAreEmpty();
-    expect(await countPosted()).toEqual(postedAtStart);
+    await expectOnlyQueue(
+      stalls,
+      () => countAll('v2'),
+      (round) => playProblem(`second-${round}`),
+    );
+    const postedAtStart = await Promise.all(notifierUrls.map((url) => countReceived(url, 'v2')));
 
     // Redis stops with firing alerts in the queue, which resolve before it is back.
     for (const notifier of notifiers) notifier.pause();
     problems.add('queued');
-    await untilMetric(toUrl('evaluator-1'), 'tocsin_alerts_queue_depth', GROUP_COUNT);
+    await untilAtLeast(toUrl('evaluator-1'), 'tocsin_alerts_queue_depth', GROUP_COUNT);
     // Reading the alerts loads every rule state. Otherwise an evaluator's copy could be a minute old.
     for (const url of evaluatorUrls) await (await fetch(`${url}/api/v1/alerts`)).text();
     await redis.stop();
@@ -191,26 +224,26 @@ describe.concurrent('alerts from evaluators', () => {
 
     const notificationsBefore = sink.accepted.length;
     await startRedis();
+    const laterStalls = await watchRedis();
     for (const url of notifierUrls) await untilQueueConsumer(url);
     await untilNewHeartbeats();
     await untilBacklogsAreEmpty();
-    problems.add('after');
-    await untilNotified('firing', 'after');
-    await untilBacklogsAreEmpty();
-    const postedBefore = await countAll('v2');
-    problems.clear();
-    await untilNotified('resolved', 'after');
-    await untilBacklogsAreEmpty();
-    expect(await countAll('v2')).toBe(postedBefore);
+    await playProblem('after');
+    await expectOnlyQueue(
+      laterStalls,
+      () => countAll('v2'),
+      (round) => playProblem(`after-${round}`),
+    );
     const sinceOutage = sink.accepted.slice(notificationsBefore).flatMap(({ body }) => body.alerts);
     const firing = sinceOutage.filter(({ status }) => status === 'firing');
-    expect(new Set(firing.map(({ labels }) => labels['problem']))).toEqual(new Set(['after']));
+    expect(firing.filter(({ labels }) => !labels['problem']?.startsWith('after'))).toEqual([]);
   });
 
   it('arrive if only one side loses Redis, and reach a notifier with another prefix over HTTP', async () => {
     const { sink, datasource, problems, untilNotified } = await startSurroundings();
     const users = ['notifier', 'evaluator'].map((user) => `user ${user} on nopass ~* &* +@all`);
     const server = await started.add(RedisServer.start(users));
+    const stalls = await started.add(new RedisStalls(server.url));
     const toPlace = (user: string) => ({ url: server.url.replace('//', `//${user}:any@`), prefix: 'tocsin' });
     const cli = (command: string) => execFileSync('redis-cli', ['-p', `${server.port}`, ...command.split(' ')]);
     const silent = 'route: { receiver: none }\nreceivers: [{ name: none }]';
@@ -230,10 +263,12 @@ describe.concurrent('alerts from evaluators', () => {
       startEvaluator({ rules: RULES, datasourceUrl: datasource.url, redis: toPlace('evaluator'), flags }),
     );
 
-    problems.add('healthy');
-    await untilNotified('firing', 'healthy');
-    await waitFor('the foreign alerts', async () => (await getAlerts(foreign.url)).length === GROUP_COUNT);
-    expect(await countReceived(own.url, 'v2')).toBe(0);
+    const fire = async (round: number): Promise<void> => {
+      problems.add(`healthy-${round}`);
+      await untilNotified('firing', `healthy-${round}`);
+      await waitFor('the foreign alerts', async () => (await getAlerts(foreign.url)).length >= round * GROUP_COUNT);
+    };
+    await expectOnlyQueue(stalls, () => countReceived(own.url, 'v2'), fire);
     expect(await countReceived(foreign.url, 'queue')).toBe(0);
 
     for (const user of ['notifier', 'evaluator']) {

@@ -18,7 +18,7 @@ const LONG = process.env['TOCSIN_LONG'] === '1';
 describe('kill -9 in a cluster', () => {
   it.concurrent(
     'of a notifier loses no notification, repeats only those in flight, and keeps group timers',
-    { timeout: LONG ? 600_000 : 180_000 },
+    { timeout: 600_000 },
     async () => {
       const timers = { groupWaitMs: 3_000, groupIntervalMs: 3_000, repeatIntervalMs: 4_000 };
       const redis = await started.add(startRedis());

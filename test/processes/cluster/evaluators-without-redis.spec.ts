@@ -23,7 +23,7 @@ const rulesOf = (group: string) => `
     on_no_data: resolve
     rules:
       - { alert: Soon, expr: problem, for: 1s, labels: { group: ${group} } }
-      - { alert: Never, expr: always, for: 1h, labels: { group: ${group} } }`;
+      - { alert: Never, expr: always_${group}, for: 1h, labels: { group: ${group} } }`;
 
 const configOf = (sink: WebhookSink) => `
 route: { receiver: team, group_by: [problem], group_wait: 100ms, group_interval: 500ms }
@@ -37,11 +37,11 @@ async function waitForOutageMode(isInOutageMode: boolean, evaluators: readonly T
   for (const evaluator of evaluators) {
     await waitFor(`an evaluator that ${isInOutageMode ? 'is in outage mode' : 'uses Redis'}`, async () => {
       const response = await fetch(`${evaluator.evaluatorUrl}/-/ready`);
+      const status = await get<EvaluationStatus>(evaluator, '/api/tocsin/v1/rules/status');
+      expect(status.outageSince !== undefined).toBe(isInOutageMode);
+      expect(await metric(evaluator.evaluatorUrl, 'tocsin_evaluator_outage_mode')).toBe(Number(isInOutageMode));
       return (await response.text()).includes('has been in outage mode') === isInOutageMode && response.ok;
     });
-    const status = await get<EvaluationStatus>(evaluator, '/api/tocsin/v1/rules/status');
-    expect(status.outageSince !== undefined).toBe(isInOutageMode);
-    expect(await metric(evaluator.evaluatorUrl, 'tocsin_evaluator_outage_mode')).toBe(Number(isInOutageMode));
   }
 }
 
@@ -52,7 +52,7 @@ async function startSurroundings() {
   const datasource = await started.add(FakeQueryApi.start());
   const problems = new Set<string>();
   datasource.setResults((expr) => {
-    const names = expr === 'problem' ? [...problems] : expr === 'always' ? ['always'] : [];
+    const names = expr === 'problem' ? [...problems] : expr.startsWith('always_') ? ['always'] : [];
     return names.map((problem) => ({ labels: { problem }, value: 1 }));
   });
   /** The groups that the receiver was notified of, by problem. */
@@ -66,7 +66,7 @@ async function startSurroundings() {
   return { server, redis, sink, datasource, problems, notified, untilNotified };
 }
 
-describe.concurrent('evaluators without Redis', () => {
+describe.concurrent('evaluators without Redis', { timeout: 600_000 }, () => {
   it('evaluate all rules in outage mode, whatever is wrong with Redis, and share them again afterwards', async () => {
     const { server, redis, sink, datasource, problems, notified, untilNotified } = await startSurroundings();
     const store = await started.add(RemoteStore.start());
@@ -88,7 +88,7 @@ describe.concurrent('evaluators without Redis', () => {
       return alerts.filter(({ labels }) => labels.alertname === 'Never').map(({ activeAt }) => Date.parse(activeAt));
     };
     // This also loads all states. Otherwise that would take a minute.
-    for (const evaluator of [one, two]) expect(await pendingSince(evaluator)).toHaveLength(GROUPS.length);
+    for (const evaluator of [one, two]) await expect.poll(() => pendingSince(evaluator)).toHaveLength(GROUPS.length);
 
     const cli = (command: string) => () => execFileSync('redis-cli', ['-p', `${server.port}`, ...command.split(' ')]);
     const faults: [string, () => unknown, () => unknown][] = [
@@ -126,12 +126,15 @@ describe.concurrent('evaluators without Redis', () => {
     }
     await waitFor('one evaluation of each group for the same time', () => {
       const recent = datasource.seen.filter(
-        ({ expr, evaluationTimeMs }) => expr === 'always' && Math.abs(Date.now() - 4_000 - evaluationTimeMs) < 1_000,
+        ({ evaluationTimeMs }) => Math.abs(Date.now() - 4_000 - evaluationTimeMs) < 1_000,
       );
-      return (
-        recent.length === 2 * GROUPS.length &&
-        new Set(recent.map(({ evaluationTimeMs }) => evaluationTimeMs)).size === recent.length
-      );
+      // Each group is checked alone, because two groups can have the same evaluation times by chance.
+      return GROUPS.every((group) => {
+        const times = recent
+          .filter(({ expr }) => expr === `always_${group}`)
+          .map(({ evaluationTimeMs }) => evaluationTimeMs);
+        return times.length === 2 && times[0] !== times[1];
+      });
     });
     expect(notified('resolved', 'lasting').size).toBe(0);
   });

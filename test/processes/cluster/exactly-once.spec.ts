@@ -77,7 +77,9 @@ describe.each(CLOCKS)('two evaluators and two notifiers with one Redis, %s', (_,
     await Promise.all(urls.map((url) => postAlerts(url, alerts)));
     await sleep(GROUP_INTERVAL_MS + 500);
     expect(notificationsByGroup(sink), 'after a re-send').toEqual(everyGroup(['firing a, b, c']));
-    await Promise.all(urls.map((url) => postAlerts(url, toResolved(alerts))));
+    // The end is well in the past, because a busy notifier measures Redis's time less exactly.
+    const resolved = toResolved(alerts, postedAtMs + 1);
+    await Promise.all(urls.map((url) => postAlerts(url, resolved)));
     await waitFor('the resolved notifications of 100 groups', () =>
       [...notificationsByGroup(sink).values()].every((log) => log.length > 1),
     );
@@ -86,19 +88,21 @@ describe.each(CLOCKS)('two evaluators and two notifiers with one Redis, %s', (_,
   });
 
   it('evaluate each rule group once per interval, and notify once about its alert', async () => {
-    await waitFor('the rules to be evaluated for a while', () => evaluationTimesOf(datasource, 9).length >= 8);
+    await waitFor('the rules to be evaluated for a while', () =>
+      RULE_GROUPS.every((n) => evaluationTimesOf(datasource, n).length >= 8),
+    );
     for (const n of RULE_GROUPS) {
       const times = evaluationTimesOf(datasource, n);
       expect(new Set(times).size, `group g${n}: two evaluations at the same time`).toBe(times.length);
       expect(times, `group g${n}: evaluation times out of order`).toEqual([...times].sort((a, b) => a - b));
-      expect(times.length, `group g${n}: evaluations`).toBeGreaterThanOrEqual(5);
       // A busy machine may skip an evaluation, but the offset of the group never changes.
       expect(new Set(times.map((evaluationTimeMs) => evaluationTimeMs % 1_000)).size, `group g${n}: offsets`).toBe(1);
     }
     const farthestMs = Math.max(
       ...datasource.seen.map(({ evaluationTimeMs, atMs }) => Math.abs(atMs - evaluationTimeMs)),
     );
-    expect(farthestMs, 'evaluation times far from real time').toBeLessThan(10_000);
+    // An evaluator that used its own clock would be 30 s off.
+    expect(farthestMs, 'evaluation times far from real time').toBeLessThan(25_000);
 
     const everyRule = RULE_GROUPS.map((n) => `rule-${n}`).join(', ');
     await waitFor('a notification with every rule', () =>

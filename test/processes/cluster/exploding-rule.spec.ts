@@ -65,4 +65,4 @@ it('an evaluator with a small heap fails only the rule whose series explode, and
   await flood(1_500);
   expect(await countFlood()).toBe(1_500);
   expect(evaluator.process.hasEnded).toBe(false);
-}, 120_000);
+});

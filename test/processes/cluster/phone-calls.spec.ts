@@ -67,7 +67,7 @@ describe('two notifiers with one Redis', () => {
       const { groups } = (await (await fetch(`${one.url}/api/tocsin/v1/groups`)).json()) as FiringGroups;
       return groups.filter(({ acknowledgements }) => acknowledgements?.length).length === GROUPS;
     };
-    await waitFor('the acknowledgement of all groups', answer, { limitMs: 4 * CALL_INTERVAL_SECONDS * 1_000 });
+    await waitFor('the acknowledgement of all groups', answer, { limitMs: 120_000 });
 
     expect(new Set(listCalls('To'))).toEqual(new Set([ALICE]));
     expect(twilio.requests.length).toBeLessThanOrEqual(3);

@@ -6,6 +6,8 @@ import { startNotifier, type Tocsin } from '../../support/tocsin';
 import { sleep, waitFor } from '../../support/wait-for';
 
 const CONFIG = 'route: { receiver: a }\nreceivers: [{ name: a }]';
+/** Half a year from now, so that the next occurrence never overlaps the first. */
+const YEARLY = `0 2 1 ${((new Date().getUTCMonth() + 6) % 12) + 1} *`;
 const HOUR_MS = 3_600_000;
 /** A notifier creates the next occurrence within a second after one begins. */
 const HANDOFF_DELAY_MS = 1_200;
@@ -26,7 +28,7 @@ async function createSeries({ url }: Tocsin): Promise<void> {
     endsAt: new Date(startMs + HOUR_MS).toISOString(),
     createdBy: 'alice',
     comment: 'yearly',
-    annotations: { tocsin_repeat: '0 2 1 1 *' },
+    annotations: { tocsin_repeat: YEARLY },
   };
   const headers = { 'content-type': 'application/json' };
   const response = await fetch(`${url}/api/v2/silences`, { method: 'POST', headers, body: JSON.stringify(silence) });
@@ -53,7 +55,7 @@ describe('a recurring silence on two notifiers', () => {
     const silences = await listSilences(one);
     expect(silences.map(({ status, annotations }) => [status.state, annotations ?? {}])).toEqual([
       ['active', {}],
-      ['pending', { tocsin_repeat: '0 2 1 1 *' }],
+      ['pending', { tocsin_repeat: YEARLY }],
     ]);
     expect(await listSilences(two)).toEqual(silences);
   });

@@ -82,5 +82,5 @@ describe('lost connection to Redis', () => {
     // The duration of a lease that was not released.
     await sleep(5_000);
     expect(sink.accepted.map((arrival) => gist(arrival)).sort()).toEqual(expected.sort());
-  }, 180_000);
+  }, 600_000);
 });

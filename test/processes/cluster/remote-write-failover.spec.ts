@@ -5,7 +5,7 @@ import { startRedis } from '../../support/redis';
 import { Started } from '../../support/started';
 import { TempDirectory } from '../../support/temp-directory';
 import { startEvaluator } from '../../support/tocsin';
-import { sleep, waitFor } from '../../support/wait-for';
+import { waitFor } from '../../support/wait-for';
 
 const started = new Started();
 afterAll(() => started.stopAll());
@@ -32,18 +32,24 @@ describe('queued samples of a killed evaluator', () => {
     const stored = () => GROUPS.map((group) => store.values({ __name__: 'kept', of: group }));
     await waitFor('all groups to write', () => stored().every((values) => values.length > 0));
 
+    const waitForEvaluations = (count: number) => {
+      const sinceMs = Date.now();
+      const hasEnough = (times: number[]) => times.filter((timeMs) => timeMs > sinceMs).length >= count;
+      return waitFor(`${count} more evaluations of each group`, () => evaluationTimes().every(hasEnough));
+    };
+
     let rejected = 0;
     store.interfere = () => ({ status: 503, body: `${++rejected}` });
-    await sleep(3_000);
+    await waitForEvaluations(3);
     const before = stored();
     await one.kill();
-    await sleep(6_000);
+    await waitForEvaluations(4);
     expect(stored()).toEqual(before);
     // Now no evaluator has samples in memory.
     await two.kill();
     await one.restart();
-    await sleep(2_000);
-    expect(rejected).toBeGreaterThan(GROUPS.length);
+    await waitForEvaluations(2);
+    await waitFor('rejected requests', () => rejected > GROUPS.length);
     store.interfere = () => null;
     const asOfNow = evaluationTimes();
     await waitFor('the queued samples', () =>

@@ -19,7 +19,7 @@ const KILLS = Number(process.env['TOCSIN_TEST_KILLS'] ?? (LONG ? 300 : 6));
 describe('kill -9 of a standalone process', () => {
   it.concurrent(
     'loses no notification, repeats only those in flight, keeps group timers, and uses no message ID for two bodies',
-    { timeout: LONG ? 600_000 : 180_000 },
+    { timeout: 600_000 },
     async () => {
       const timers = { groupWaitMs: 3_000, groupIntervalMs: 3_000, repeatIntervalMs: 4_000 };
       const sink = await started.add(WebhookSink.start());
@@ -58,7 +58,7 @@ describe('kill -9 of a standalone process', () => {
 
   it.concurrent(
     'under load loses no accepted alert, silence or push, also just after the start and on a full disk',
-    { timeout: 120_000 + KILLS * 20_000 },
+    { timeout: 480_000 + KILLS * 20_000 },
     async () => {
       const directory = await started.add(new TempDirectory());
       const { accepted, rejected, lost, problems } = await killUnderLoad(

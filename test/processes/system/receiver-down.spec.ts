@@ -24,7 +24,7 @@ describe('receiver', () => {
     'that %s is notified only of current alerts and of resolved ones that it knows, once it works again',
     async (_, outage) => {
       const sink = await started.add(WebhookSink.start());
-      const tocsin = await started.add(startStandalone({ config: webhookConfig(sink.url, TIMERS) }));
+      const tocsin = await started.add(startStandalone({ config: webhookConfig(sink.url, TIMERS, '3s') }));
       const known = anAlert({ alertname: 'known', group: 'notified before the outage' });
       const missed = anAlert({ alertname: 'missed', group: 'fires and resolves during the outage' });
       const lasting = anAlert({ alertname: 'lasting', group: 'fires during the outage and after' });
