@@ -9,7 +9,7 @@ export {
 export { simulateNotifications } from '../insights/explain/notification-tests/simulate-notifications.service';
 export {
   type ActualGroup,
-  type ActualNotification as ActualRouteNotification,
+  type ActualRouteNotification,
   type Difference,
   findDifferences,
   hasDifferences,
@@ -17,7 +17,7 @@ export {
 } from '../insights/explain/route-tests/route-test';
 export {
   type ExpectedGroup,
-  type ExpectedNotification as ExpectedRouteNotification,
+  type ExpectedRouteNotification,
   parseRouteTests,
 } from '../insights/explain/route-tests/route-test.schema';
 export { runRouteTest } from '../insights/explain/route-tests/run-route-test.service';

@@ -9,7 +9,7 @@ import { batchWrites, MAX_BATCH_WRITES, planWrites, createSettleWrite } from '..
 import { reopenAlerts } from '../../storage/alerts/reopen-alerts';
 import { type GroupRecords, NO_ESCALATION, NO_GROUP_RECORDS } from '../../storage/notifications/group-records';
 import { type GroupChanges, hasChanges, listDeferredArms } from '../../storage/notifications/notification-log';
-import { isStillDue, NO_RECORD, openFingerprints } from '../../storage/notifications/notification-record';
+import { isStillDue, NO_RECORD, listOpenFingerprints } from '../../storage/notifications/notification-record';
 import { planExpiry } from '../../storage/notifications/record-expiry';
 import { toGroupRecords } from '../../storage/notifications/record-rows';
 import { RowMerge } from '../../storage/shared-rows/merge-rows.task';
@@ -188,7 +188,7 @@ export class MergeBackService {
   private async reopenSent({ ports }: LocalState, groupIds: ReadonlySet<string>): Promise<void> {
     const { records } = await ports.records.load([...groupIds]);
     const all = [...records.values()].flatMap(({ byIntegration }) => [...byIntegration.values()]);
-    const open = unique(all.flatMap(({ lastNotified }) => openFingerprints(lastNotified)));
+    const open = unique(all.flatMap(({ lastNotified }) => listOpenFingerprints(lastNotified)));
     await reopenAlerts(this.shared.alertStore, open, this.clock.nowMs());
   }
 

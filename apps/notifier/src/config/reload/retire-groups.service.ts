@@ -13,7 +13,7 @@ import {
   listDeferredArms,
   NotificationLog,
 } from '../../storage/notifications/notification-log';
-import { nextSequence, openFingerprints } from '../../storage/notifications/notification-record';
+import { getNextSequence, listOpenFingerprints } from '../../storage/notifications/notification-record';
 import { getRecordExpiryMs } from '../../storage/notifications/record-expiry';
 import { Timeline } from '../../storage/timeline/timeline-event';
 import { ActiveConfig } from '../active-config';
@@ -113,12 +113,12 @@ function retireRecords({ byIntegration, escalation }: GroupRecords, nowMs: numbe
     return [{ integration, expectedRevision: record.revision, record: retired }];
   });
   if (!escalation?.current) return { changes };
-  const sequence = nextSequence(escalation, nowMs);
+  const sequence = getNextSequence(escalation, nowMs);
   return { changes, changedEscalation: { ...escalation, sequence, current: null, lastFailed: null } };
 }
 
 function hasOpenAlerts(records: GroupRecords | undefined): boolean {
   return [...(records?.byIntegration.values() ?? [])].some(
-    ({ lastNotified }) => openFingerprints(lastNotified).length > 0,
+    ({ lastNotified }) => listOpenFingerprints(lastNotified).length > 0,
   );
 }

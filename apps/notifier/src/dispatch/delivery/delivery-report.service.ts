@@ -17,7 +17,7 @@ import {
   type AlertReference,
   type DeliveredNotification,
   isNotifiedAsFiring,
-  isNotifiedAsUnknown,
+  isNotifiedAsNoData,
   type NotifiedAlert,
   type PendingNotification,
 } from '../../storage/notifications/notification-record';
@@ -69,7 +69,7 @@ export class DeliveryReportService {
     const attempts = pending.attempts + 1;
     const firing = alerts.filter(isNotifiedAsFiring);
     const resolved = alerts.flatMap((alert) => (isNotifiedAsFiring(alert) ? [] : [alert.fingerprint]));
-    const noData = alerts.filter(isNotifiedAsUnknown).map(({ fingerprint }) => fingerprint);
+    const noData = alerts.filter(isNotifiedAsNoData).map(({ fingerprint }) => fingerprint);
     const wasFailing = this.attemptFailures.delete(integration.key);
     this.permanentFailures.delete(integration.key);
     this.log[wasFailing ? 'info' : 'debug']('Notify success', toLogFields(delivery, attempts));

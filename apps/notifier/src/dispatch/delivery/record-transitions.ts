@@ -20,13 +20,13 @@ import {
   findAnnouncedAcknowledgement,
   isInterrupted,
   isNotifiedAsFiring,
-  isNotifiedAsUnknown,
+  isNotifiedAsNoData,
   isOverdue,
   isUntried,
   type NotificationRecord,
   type NotifiedAlert,
   type NotifyReason,
-  openFingerprints,
+  listOpenFingerprints,
   type PendingNotification,
   type ReceiverData,
   wasDelayedByRateLimit,
@@ -105,7 +105,7 @@ export function getReasonToSend(
   { reason, alerts }: Pick<ExpandedNotification, 'reason' | 'alerts'>,
   lastNotified: DeliveredNotification | null,
 ): NotifyReason {
-  if (verdict === 'some alerts resolved') return alerts.some(isNotifiedAsUnknown) ? 'no data' : verdict;
+  if (verdict === 'some alerts resolved') return alerts.some(isNotifiedAsNoData) ? 'no data' : verdict;
   if (verdict !== 'all alerts resolved') return verdict;
   // Only the flush knew that these alerts are sent as resolved because they are suppressed, so keep its reason.
   if (reason.startsWith('muted by')) return reason;
@@ -125,7 +125,7 @@ const MAX_WITHOUT_DATA = 1_000;
 function updateNoDataAlerts(alerts: readonly NotifiedAlert[], previous: DeliveredNotification | null): TextMap {
   const names = new Map(Object.entries(previous?.withoutData ?? {}));
   for (const alert of alerts) {
-    if (!isNotifiedAsUnknown(alert)) names.delete(alert.fingerprint);
+    if (!isNotifiedAsNoData(alert)) names.delete(alert.fingerprint);
     else if (names.size < MAX_WITHOUT_DATA) names.set(alert.fingerprint, listAlertNames([alert]).join());
   }
   return Object.fromEntries(names);
@@ -330,7 +330,7 @@ function applyPossibleDelivery(
   if (!isClosing && record.lastNotified === null) return record;
   const { firing, resolved } = splitFingerprints(attempted);
   const lastNotified = record.lastNotified ?? assumeUnconfirmedNotification(nowMs);
-  const openBefore = openFingerprints(lastNotified);
+  const openBefore = listOpenFingerprints(lastNotified);
   const open = unique([...openBefore, ...firing]);
   const ended = new Set(isClosing ? resolved : []);
   const stillFiring = lastNotified.firing.filter((fingerprint) => !ended.has(fingerprint));
@@ -389,7 +389,7 @@ function toDeliveredNotification(
     const withheld = delivered.withheld?.open;
     return withheld === undefined ? notification : { ...notification, open: [...notification.firing, ...withheld] };
   }
-  const open = new Set([...openFingerprints(previous), ...notification.firing]);
+  const open = new Set([...listOpenFingerprints(previous), ...notification.firing]);
   for (const fingerprint of notification.resolved) open.delete(fingerprint);
   if (previous?.hashing === undefined) return { ...notification, open: [...open] };
   // A record imported from Alertmanager identifies alerts by label hash instead of fingerprint, so remove those too.

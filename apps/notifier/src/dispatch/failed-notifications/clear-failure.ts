@@ -7,7 +7,7 @@ import {
   type GroupChanges,
   isEscalationFailure,
 } from '../../storage/notifications/notification-log';
-import { type NotificationRecord, openFingerprints } from '../../storage/notifications/notification-record';
+import { type NotificationRecord, listOpenFingerprints } from '../../storage/notifications/notification-record';
 
 /** Returns the change that removes a failed notification, or null if it is gone or a newer one has replaced it. */
 export function planFailureRemoval(
@@ -45,6 +45,6 @@ function clearFailure(record: NotificationRecord, alerts: AlertView, nowMs: numb
   if (firing.length === lastNotified.firing.length) return cleared;
   return {
     ...cleared,
-    lastNotified: amendNotification(lastNotified, { firing, open: openFingerprints(lastNotified) }),
+    lastNotified: amendNotification(lastNotified, { firing, open: listOpenFingerprints(lastNotified) }),
   };
 }

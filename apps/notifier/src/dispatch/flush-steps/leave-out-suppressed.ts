@@ -1,5 +1,5 @@
 import type { StoredAlert } from '../../storage/alerts/alert-store';
-import { type NotificationRecord, openFingerprints } from '../../storage/notifications/notification-record';
+import { type NotificationRecord, listOpenFingerprints } from '../../storage/notifications/notification-record';
 import { amendRecord, type NotificationDraft, type FlushState, forEachDraft, toNotifiedAlert } from './flush';
 import { filterOpenAlerts } from './notify-of-changes';
 
@@ -79,5 +79,5 @@ export function dropUntrackedAlerts(
   for (const { fingerprint } of suppressed.suppressedResolved) tracked.delete(fingerprint);
   const firing = lastNotified.firing.filter((fingerprint) => tracked.has(fingerprint));
   if (firing.length === lastNotified.firing.length) return record;
-  return amendRecord(record, { firing, open: openFingerprints(lastNotified) });
+  return amendRecord(record, { firing, open: listOpenFingerprints(lastNotified) });
 }

@@ -4,7 +4,7 @@ import type { OnMuted } from '../../routing/route';
 import {
   type DeliveredNotification,
   type NotifyVerdict,
-  openFingerprints,
+  listOpenFingerprints,
 } from '../../storage/notifications/notification-record';
 import { type LabelledAlert, formatSuppressor } from '../../suppression/suppression';
 import { type NotificationDraft, type FlushState, forEachDraft, mustWaitForRegularFlush } from './flush';
@@ -88,7 +88,7 @@ export function filterOpenAlerts<Alert extends LabelledAlert>(
   lastNotified: DeliveredNotification | null,
   alerts: readonly Alert[],
 ): Alert[] {
-  const open = openFingerprints(lastNotified);
+  const open = listOpenFingerprints(lastNotified);
   return open.length === 0 || alerts.length === 0 ? [] : alerts.filter(isIn(open, lastNotified));
 }
 

@@ -1,4 +1,4 @@
-import { type NotifyVerdict, openFingerprints } from '../../storage/notifications/notification-record';
+import { type NotifyVerdict, listOpenFingerprints } from '../../storage/notifications/notification-record';
 import { type FlushState, forEachDraft, type NotificationDraft } from './flush';
 
 /** The reasons for which a phone rings when it is a route's own receiver. */
@@ -24,7 +24,7 @@ function forgetResolved(draft: NotificationDraft, { context, members }: FlushSta
   const { lastNotified } = draft.record;
   if (lastNotified === null || context.isEarly) return draft;
   const current = new Set([...members.firing, ...members.suppressedFiring].map(({ fingerprint }) => fingerprint));
-  const before = openFingerprints(lastNotified);
+  const before = listOpenFingerprints(lastNotified);
   const resolved = before.filter((fingerprint) => !current.has(fingerprint));
   if (resolved.length === 0) return draft;
   const firing = lastNotified.firing.filter((fingerprint) => current.has(fingerprint));

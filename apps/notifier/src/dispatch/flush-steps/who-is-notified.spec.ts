@@ -11,7 +11,7 @@ import {
   NO_RECORD,
   type NotificationRecord,
   type NotifiedGroup,
-  openFingerprints,
+  listOpenFingerprints,
   type PendingNotification,
 } from '../../storage/notifications/notification-record';
 import type { SuppressedBy } from '../../suppression/suppression';
@@ -338,7 +338,7 @@ describe('decideFlush, suppressed alerts', () => {
   it('remembers suppressed alerts that the receiver was notified of', () => {
     const decision = decide([stored('a'), stored('m')], listNotifiedAlerts('m'), { suppressed: silencing('m') });
     const record = deliver(decision);
-    expect(openFingerprints(record.lastNotified)).toEqual(['a', 'm']);
+    expect(listOpenFingerprints(record.lastNotified)).toEqual(['a', 'm']);
     expect(decide([stored('a'), resolved('m')], record).verdicts).toEqual(['some alerts resolved']);
   });
 
@@ -439,7 +439,7 @@ describe('decideFlush, suppressed alerts', () => {
         const members = [stored('stays'), resolved(`pod${round - 1}`), stored(`pod${round}`)];
         record = deliver(decide(members, record, { integrations }));
       }
-      expect(openFingerprints(record.lastNotified)).toEqual(['stays', 'pod19']);
+      expect(listOpenFingerprints(record.lastNotified)).toEqual(['stays', 'pod19']);
     });
 
     it('records suppressed alerts as resolved without delivery if `send_resolved` is false', () => {

@@ -10,7 +10,7 @@ import {
   failPending,
   isInterrupted,
   isOverdue,
-  nextSequence,
+  getNextSequence,
   NO_RECORD,
   type NotificationRecord,
   type NotifiedAlert,
@@ -127,7 +127,7 @@ export function decideFlush(context: FlushContext): FlushDecision {
   // sequence number also tells that notifier when this flush ran (see `getFlushTimeMs`).
   if (settled.length > 0) {
     for (const { record, ...change } of unchanged) {
-      changes.push({ ...change, record: { ...record, sequence: nextSequence(record, context.nowMs) } });
+      changes.push({ ...change, record: { ...record, sequence: getNextSequence(record, context.nowMs) } });
     }
   }
   return {
@@ -175,7 +175,7 @@ function applyDraft(
   if (verdict === 'none' || verdict === 'muted') {
     return dropUntrackedAlerts(hadPending ? { ...base, isCancelled: true } : record, draft, context.members);
   }
-  const sequence = nextSequence(record, nowMs);
+  const sequence = getNextSequence(record, nowMs);
   if (firing.length === 0 && !sendResolved && !integration.isRinging?.(record.lastNotified)) {
     // Nothing is sent, but the next firing alert must cause a first notification.
     const { lastNotified: last } = record;

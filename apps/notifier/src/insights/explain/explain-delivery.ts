@@ -10,7 +10,7 @@ import { formatMissedAddresses, formatMissedErrors } from '../../storage/notific
 import {
   type AcknowledgementSummary,
   type DeliveredNotification,
-  openFingerprints,
+  listOpenFingerprints,
 } from '../../storage/notifications/notification-record';
 import { readSuppressionText } from '../../storage/timeline/alert-events';
 import { describeSuppressions } from './alert-sentences';
@@ -340,7 +340,7 @@ function timerText({ timer, group: { route } }: GroupTrace): string {
 /** Explains that a person is waiting for their step of the escalation policy. Returns null if they aren't. */
 function explainWaitForStep({ group, integration, nowMs }: DeliverySubject): DeliveryExplanation | null {
   const { isOwn, firstPage, record } = integration;
-  if (isOwn || openFingerprints(record.lastNotified).length > 0) return null;
+  if (isOwn || listOpenFingerprints(record.lastNotified).length > 0) return null;
   if (group.acknowledgement !== null) {
     return asSuppressed`Not notified: ${acknowledgedText(group.acknowledgement)}.`;
   }

@@ -19,7 +19,7 @@ import {
   isNotifiedAsFiring,
   NO_RECORD,
   type NotificationRecord,
-  openFingerprints,
+  listOpenFingerprints,
 } from '../../storage/notifications/notification-record';
 import { getPageOutcome } from '../escalations/page-outcomes';
 
@@ -159,7 +159,7 @@ function continueContact(
     ...latest,
     atMs: Math.max(latest.atMs, getAmendedTimeMs(current.lastNotified)),
     firing: unique(parts.flatMap(({ firing }) => firing)),
-    open: unique(parts.flatMap(openFingerprints)),
+    open: unique(parts.flatMap(listOpenFingerprints)),
     ...(pagedAtMs > NEVER_PAGED_MS && { pagedAtMs }),
     ...(acknowledged.length > 0 && { acknowledged: Object.fromEntries(acknowledged) }),
   };
@@ -169,7 +169,7 @@ function continueContact(
 /** Returns a copy of a delivered notification that covers only `alerts`. */
 function narrowNotification(notified: DeliveredNotification, alerts: ReadonlySet<string>): DeliveredNotification {
   const { sequence, atMs, receiverData } = notified;
-  const allOpen = openFingerprints(notified);
+  const allOpen = listOpenFingerprints(notified);
   const open = selectListed(alerts, allOpen);
   const acknowledged = [...alerts].flatMap((fingerprint) => {
     const acknowledgedMs = notified.acknowledged?.[fingerprint];

@@ -5,7 +5,7 @@ import type { Labels } from '@tocsin/labels/label-set';
 import type { Notification } from '../integration';
 import {
   isNotifiedAsFiring,
-  isNotifiedAsUnknown,
+  isNotifiedAsNoData,
   type NotifiedAlert,
   type NotifyReason,
 } from '../../storage/notifications/notification-record';
@@ -59,7 +59,7 @@ export function toExampleNotification(group: ExampleGroup, nowMs: number): Notif
     return createSampleAlert({ ...fields, startsAtMs: startMs, endsAtMs: isResolved ? endMs : 0 });
   });
   const groupLabels = group.groupLabels ?? commonPairs(alerts.map(({ labels }) => labels));
-  const isUnknown = !alerts.some(isNotifiedAsFiring) && alerts.some(isNotifiedAsUnknown);
+  const isUnknown = !alerts.some(isNotifiedAsFiring) && alerts.some(isNotifiedAsNoData);
   const reason = group.reason ?? (isUnknown ? 'no data' : null);
   return createSampleNotification({ alerts, groupLabels, sequence: nowMs, ...(reason !== null && { reason }) });
 }

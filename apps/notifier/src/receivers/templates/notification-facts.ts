@@ -4,7 +4,7 @@ import { hashGroupKey } from '../../routing/route';
 import type { Notification } from '../integration';
 import {
   isNotifiedAsFiring,
-  isNotifiedAsUnknown,
+  isNotifiedAsNoData,
   type NotifiedAlert,
   type SuppressionNote,
 } from '../../storage/notifications/notification-record';
@@ -114,7 +114,7 @@ export class NotificationFacts {
 
   getAlertStatus(alert: NotifiedAlert): AlertStatus {
     if (isNotifiedAsFiring(alert)) return 'firing';
-    return isNotifiedAsUnknown(alert) ? this.unknownAs : 'resolved';
+    return isNotifiedAsNoData(alert) ? this.unknownAs : 'resolved';
   }
 
   /** Who suppressed the alerts, and until when. '' unless they are sent as resolved for that reason. */

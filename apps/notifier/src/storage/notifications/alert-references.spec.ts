@@ -4,7 +4,7 @@ import { aStoredAlert } from '../../app/testing/an-alert';
 import type { StoredAlert } from '../alerts/alert-store';
 import { expandNotification, hasReferencedAlerts, mapAlertLists, toAlertReference } from './alert-references';
 import {
-  isNotifiedAsUnknown,
+  isNotifiedAsNoData,
   NO_RECORD,
   type NotifiedAlert,
   type PendingContent,
@@ -82,7 +82,7 @@ describe('a stored notification', () => {
     const [alert] = expandNotification(pending, view({ ...firing, version: 2 }))?.alerts ?? [];
     // The old version keeps the delivery from removing the firing alert from its group.
     expect(alert).toMatchObject({ startsAtMs: 5, endsAtMs: 9, version: 1 });
-    expect(isNotifiedAsUnknown(alert!)).toBe(isUnknown);
+    expect(isNotifiedAsNoData(alert!)).toBe(isUnknown);
   });
 
   it('is unreadable if it has copies of its alerts, rather than losing what they say', () => {

@@ -6,7 +6,7 @@ import {
   type AlertReference,
   findAnnouncedAcknowledgement,
   isNotifiedAsFiring,
-  isNotifiedAsUnknown,
+  isNotifiedAsNoData,
   type NotifiedAcknowledgement,
   type NotifiedAlert,
   type PendingNotification,
@@ -22,7 +22,7 @@ export type ExpandedNotification = PendingNotification<NotifiedAlert>;
 export function toAlertReference(alert: NotifiedAlert): AlertReference {
   const { fingerprint, version, startsAtMs, endsAtMs } = alert;
   const reference = withNotes({ fingerprint, version, startsAtMs, endsAtMs }, alert);
-  return isNotifiedAsUnknown(alert) ? { ...reference, timedOutWithNoData: true } : reference;
+  return isNotifiedAsNoData(alert) ? { ...reference, timedOutWithNoData: true } : reference;
 }
 
 /** Returns whether `alerts` has every alert that the notification refers to, in that version or a later one. */

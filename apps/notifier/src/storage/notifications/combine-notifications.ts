@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { unique } from '@tocsin/common/collections';
 import { amendNotification } from './amend-notification';
-import { type DeliveredNotification, openFingerprints } from './notification-record';
+import { type DeliveredNotification, listOpenFingerprints } from './notification-record';
 
 /** No acknowledgement has this time, so it marks what the receiver shows for an alert as possibly outdated. */
 const UNKNOWN_TIME_MS = 1;
@@ -30,7 +30,7 @@ export function combineNotifications(
   earlier: DeliveredNotification,
   later: DeliveredNotification,
 ): DeliveredNotification {
-  const mentioned = new Set([...later.firing, ...later.resolved, ...openFingerprints(later)]);
+  const mentioned = new Set([...later.firing, ...later.resolved, ...listOpenFingerprints(later)]);
   const isNew = (fingerprint: string): boolean => !mentioned.has(fingerprint);
   // A sequence number doubles as the time of the notification's flush, so it can be compared with a delivery time.
   const isOrderKnown = later.sequence > earlier.atMs;
@@ -38,8 +38,8 @@ export function combineNotifications(
   const maybeResolved = new Set(isOrderKnown ? onlyEarlier : [...notFiring(earlier), ...notFiring(later)]);
   const firing = [...later.firing, ...onlyEarlier].filter((one) => !maybeResolved.has(one));
   const resolved = [...later.resolved, ...earlier.resolved.filter(isNew)];
-  const openBefore = openFingerprints(earlier);
-  const open = unique([...openFingerprints(later), ...(isOrderKnown ? openBefore.filter(isNew) : openBefore)]);
+  const openBefore = listOpenFingerprints(earlier);
+  const open = unique([...listOpenFingerprints(later), ...(isOrderKnown ? openBefore.filter(isNew) : openBefore)]);
   const timeouts = Object.entries(earlier.withoutData ?? {}).filter(
     ([one]) => isNew(one) && later.withoutData?.[one] === undefined,
   );
@@ -50,7 +50,7 @@ export function combineNotifications(
     timeouts.length + maybeAcknowledged.length === 0 &&
     firing.length === later.firing.length &&
     resolved.length === later.resolved.length &&
-    open.length === openFingerprints(later).length;
+    open.length === listOpenFingerprints(later).length;
   // If two different notifications have the same time, each notifier would keep its own in memory, so break the tie.
   const isTie = !isLater(later, earlier) && !isDeepStrictEqual(later, earlier);
   if (addsNothing && !isTie) return later;
@@ -69,5 +69,5 @@ export function combineNotifications(
 /** Returns the fingerprints of the alerts that the receiver may consider resolved. */
 function notFiring(notification: DeliveredNotification): string[] {
   const firing = new Set(notification.firing);
-  return [...notification.resolved, ...openFingerprints(notification)].filter((one) => !firing.has(one));
+  return [...notification.resolved, ...listOpenFingerprints(notification)].filter((one) => !firing.has(one));
 }

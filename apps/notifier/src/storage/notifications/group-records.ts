@@ -12,7 +12,7 @@ export interface GroupRecords {
 export interface EscalationRecord {
   /** The version for optimistic locking, which every write increments. It is 0 for a record that isn't stored yet. */
   readonly revision: number;
-  /** Grows with each change of the escalation, and decides which of two copies is newer. See `nextSequence`. */
+  /** Grows with each change of the escalation, and decides which of two copies is newer. See `getNextSequence`. */
   readonly sequence: number;
   /** Null if the escalation has ended. */
   readonly current: Escalation | null;

@@ -10,7 +10,7 @@ import type { GroupRecords } from '../../storage/notifications/group-records';
 import { FailedNotificationIndex, NotificationLog } from '../../storage/notifications/notification-log';
 import {
   type NotificationRecord,
-  openFingerprints,
+  listOpenFingerprints,
   type RecordsByIntegration,
 } from '../../storage/notifications/notification-record';
 
@@ -161,7 +161,7 @@ function createNotifiedTest(records: RecordsByIntegration): GroupFailures['hasNo
   const notified = new Set<string>();
   let hasImported = false;
   for (const { lastNotified } of records.values()) {
-    for (const fingerprint of openFingerprints(lastNotified)) notified.add(fingerprint);
+    for (const fingerprint of listOpenFingerprints(lastNotified)) notified.add(fingerprint);
     hasImported ||= lastNotified?.hashing !== undefined;
   }
   // Notification log entries imported from Alertmanager may identify alerts by a different hash, so they can't be

@@ -13,7 +13,7 @@ import type { RecordChange } from '../../../storage/notifications/notification-l
 import {
   getLoudness,
   isNotifiedAsFiring,
-  isNotifiedAsUnknown,
+  isNotifiedAsNoData,
   isStillDue,
   type NotificationRecord,
   type NotifiedAlert,
@@ -190,5 +190,5 @@ export class FlushedGroup {
 
 function describeAlert(alert: NotifiedAlert): string {
   if (isNotifiedAsFiring(alert)) return alert.fingerprint;
-  return `${alert.fingerprint} ${isNotifiedAsUnknown(alert) ? 'timed out' : 'resolved'}`;
+  return `${alert.fingerprint} ${isNotifiedAsNoData(alert) ? 'timed out' : 'resolved'}`;
 }

@@ -57,14 +57,16 @@ const testFile = z.strictObject({
 export type ExpectedGroup = z.output<typeof group>;
 
 /** A notification that a route test expects. Omitted fields match anything. */
-export type ExpectedNotification = Omit<z.output<typeof notification>, 'at' | 'person'> & { atMs: number | undefined };
+export type ExpectedRouteNotification = Omit<z.output<typeof notification>, 'at' | 'person'> & {
+  atMs: number | undefined;
+};
 
 /** A test in a file for `tocsin test routes`. What `expect` leaves out is not checked. */
 export interface RouteTest {
   readonly name: string;
   readonly scenario: Scenario;
   readonly expect: Omit<z.output<typeof test>['expect'], 'notifications'> & {
-    readonly notifications: readonly ExpectedNotification[] | undefined;
+    readonly notifications: readonly ExpectedRouteNotification[] | undefined;
   };
 }
 

@@ -1,6 +1,6 @@
 import { formatInputError } from '@tocsin/common/errors/input-errors';
 import { describe, expect, it } from 'vitest';
-import { type ActualNotification, findDifferences, hasDifferences, type RouteTestOutcome } from './route-test';
+import { type ActualRouteNotification, findDifferences, hasDifferences, type RouteTestOutcome } from './route-test';
 import { parseRouteTests, type RouteTest } from './route-test.schema';
 
 const startMs = Date.UTC(2026, 0, 5, 12);
@@ -16,7 +16,7 @@ function testThatExpects(expected: unknown): RouteTest {
 const a = { alertname: 'a', severity: 'critical' };
 const b = { alertname: 'b' };
 
-const notification = (overrides: Partial<ActualNotification> = {}): ActualNotification => ({
+const notification = (overrides: Partial<ActualRouteNotification> = {}): ActualRouteNotification => ({
   atMs: startMs + 30_000,
   receiver: 'pager',
   status: 'firing',

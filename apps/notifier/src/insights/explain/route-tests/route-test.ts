@@ -1,6 +1,6 @@
 import { type Labels, labelSetsEqual } from '@tocsin/labels/label-set';
 import { hasLabels } from '../../../evaluator-api/rule-lookup';
-import type { ExpectedGroup, ExpectedNotification, RouteTest } from './route-test.schema';
+import type { ExpectedGroup, ExpectedRouteNotification, RouteTest } from './route-test.schema';
 
 /** An alert group that the alerts of a route test ended up in. */
 export interface ActualGroup {
@@ -10,7 +10,7 @@ export interface ActualGroup {
 }
 
 /** A simulated notification. Identical ones to several integrations of a receiver count as one. */
-export interface ActualNotification {
+export interface ActualRouteNotification {
   readonly atMs: number;
   readonly receiver: string;
   readonly status: 'firing' | 'resolved';
@@ -23,7 +23,7 @@ export interface RouteTestOutcome {
   readonly receivers: readonly string[];
   readonly groups: readonly ActualGroup[];
   /** Null if the test doesn't check notifications. */
-  readonly notifications: readonly ActualNotification[] | null;
+  readonly notifications: readonly ActualRouteNotification[] | null;
 }
 
 /** Expected items that are missing, and actual ones that were not expected. */
@@ -36,7 +36,7 @@ export interface Difference<Expected, Actual> {
 export interface RouteTestDifferences {
   readonly receivers: Difference<string, string>;
   readonly groups: Difference<ExpectedGroup, ActualGroup>;
-  readonly notifications: Difference<ExpectedNotification, ActualNotification>;
+  readonly notifications: Difference<ExpectedRouteNotification, ActualRouteNotification>;
 }
 
 /** Compares what a route test expects with what happened. */
@@ -66,7 +66,7 @@ function matchesGroup(expected: ExpectedGroup, actual: ActualGroup): boolean {
   );
 }
 
-function matchesNotification(expected: ExpectedNotification, actual: ActualNotification): boolean {
+function matchesNotification(expected: ExpectedRouteNotification, actual: ActualRouteNotification): boolean {
   return (
     (expected.atMs ?? actual.atMs) === actual.atMs &&
     (expected.receiver ?? actual.receiver) === actual.receiver &&

@@ -3,7 +3,7 @@ import type { NotifierConfig } from '../../../config/notifier-config';
 import { GroupIndex } from '../../../dispatch/groups';
 import { SimulatedNotifier } from '../simulation/simulated-notifier.task';
 import type { Scenario, SimulatedNotification } from '../simulation/simulation';
-import type { ActualGroup, ActualNotification, RouteTestOutcome } from './route-test';
+import type { ActualGroup, ActualRouteNotification, RouteTestOutcome } from './route-test';
 import type { RouteTest } from './route-test.schema';
 
 /** Routes a test's alerts, and also simulates their notifications if the test expects any. */
@@ -29,8 +29,8 @@ function routeAlerts(config: NotifierConfig, scenario: Scenario): ActualGroup[] 
 }
 
 /** Merges identical notifications to several integrations of a receiver. */
-function distinct(notifications: readonly SimulatedNotification[]): ActualNotification[] {
-  const byKey = new Map<string, ActualNotification>();
+function distinct(notifications: readonly SimulatedNotification[]): ActualRouteNotification[] {
+  const byKey = new Map<string, ActualRouteNotification>();
   for (const { atMs, receiver, groupKey, status, reason, alerts } of notifications) {
     const fingerprints = alerts.map(({ fingerprint }) => fingerprint);
     const key = JSON.stringify([atMs, receiver, groupKey, status, reason, fingerprints]);
