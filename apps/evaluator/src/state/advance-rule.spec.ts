@@ -6,7 +6,7 @@ import { vector as result } from '../datasource/fake-datasource';
 import { NO_QUERY_RESULTS } from '../rules/expansion';
 import { aRule } from '../testing/a-rule-group';
 import { advanceRule as advanceInSlices, skipEvaluationGap } from './advance-rule';
-import { getSampleLabels, NO_ALERTS, type RuleAlerts } from './alert-state';
+import { getSampleLabels, NO_ALERTS, type RuleAlerts, type Verdict } from './alert-state';
 
 const advanceRule = (...args: Parameters<typeof advanceInSlices>) => runToCompletion(advanceInSlices(...args));
 
@@ -255,6 +255,60 @@ describe('advanceRule', () => {
     const first = advanceRule(rule, NO_ALERTS, result({ host: 'a' }), at(0, 1));
     const second = advanceRule(rule, first.state, result({ host: 'b' }), at(60_000, 1));
     expect([second.error, ...decodeAlerts(second.state)]).toEqual([null, 'b firing', 'a resolved']);
+  });
+});
+
+describe('advanceRule, with missing data', () => {
+  const noData = { seenMs: 0, sinceMs: 60_000, backSinceMs: null, endingTargets: 0 };
+  const checked: Verdict = { kind: 'no-data', noData, text: null };
+  const checking: Verdict = { ...checked, isBeingChecked: true };
+
+  /** Returns an alert that was sent at 0 ms and whose check started at 60,000 ms, after one more evaluation. */
+  function advanceAgain(verdict: Verdict, atMs: number) {
+    const rule = aRule();
+    const [key, alert] = [...advanceRule(rule, NO_ALERTS, result({ host: 'a' }), at(0)).state][0]!;
+    const sent = new Map([[key, { ...alert, state: { ...alert.state, lastSentMs: 0 } }]]);
+    const { state } = advanceRule(rule, sent, result(), { ...at(60_000), verdicts: new Map([[key, checking]]) });
+    return advanceRule(rule, state, result(), { ...at(atMs), verdicts: new Map([[key, verdict]]) }).state.get(key)!;
+  }
+
+  it.each([
+    ['keeps the start of a check while it runs', checking, 120_000, 60_000],
+    ['moves the start if the clock was set back', checking, 30_000, 30_000],
+    ['clears the start afterward, so that notifications repeat again', checked, 120_000, undefined],
+  ])('%s', (_, verdict, atMs, expectedMs) => {
+    expect(advanceAgain(verdict, atMs).checkStartedMs).toBe(expectedMs);
+  });
+
+  /** Returns the state of a rule whose alert was seen at 0 ms, and had no data at 60,000 ms. */
+  function loseData(rule: ReturnType<typeof aRule>): RuleAlerts {
+    const { state } = advanceRule(rule, NO_ALERTS, result({ host: 'a' }), at(0));
+    const verdicts = new Map(Array.from(state.keys(), (key) => [key, checked]));
+    return advanceRule(rule, state, result(), { ...at(60_000), verdicts }).state;
+  }
+
+  it('lets a pending alert fire once it has had data for all of `for`', () => {
+    const rule = aRule({ forMs: 120_000 });
+    const back = advanceRule(rule, loseData(rule), result({ host: 'a' }), at(600_000)).state;
+    expect(decodeAlerts(back)).toEqual(['a pending']);
+    expect(decodeAlerts(advanceRule(rule, back, result({ host: 'a' }), at(660_000)).state)).toEqual(['a firing']);
+  });
+
+  it("doesn't let an alert with no data crowd out a new one under `limit`", () => {
+    const state = loseData(aRule());
+    const verdicts = new Map(Array.from(state.keys(), (key) => [key, checked]));
+    const next = advanceRule(aRule(), state, result({ host: 'b' }), { ...at(120_000, 1), verdicts });
+    expect(decodeAlerts(next.state)).toEqual(['b firing', 'a firing']);
+  });
+
+  it("keeps the reason of an alert that has timed out, so that its resends don't call it resolved", () => {
+    const state = new Map([['a', advanceAgain({ kind: 'expired', text: 'timed out' }, 120_000)]]);
+    expect(advanceRule(aRule(), state, result(), at(180_000)).state.get('a')?.annotations[NO_DATA]).toBe('timed out');
+  });
+
+  it('sends a new reason only once the check has ended', () => {
+    expect(advanceAgain({ ...checking, text: 'down' }, 120_000).state).toMatchObject({ lastSentMs: 0 });
+    expect(advanceAgain({ ...checked, text: 'down' }, 120_000).state).toMatchObject({ lastSentMs: null });
   });
 });
 

@@ -507,3 +507,18 @@ describe('afterFailure without response', () => {
     expect(after(sent, outcome, null)).toBeNull();
   });
 });
+
+describe('applyDelivery, after the last notification was lost', () => {
+  it.each(['new alerts added', 'acknowledged'] as const)('stores a complete record for "%s"', (reason) => {
+    const delivered = { ...pendingOf(2, notifiedAlert('a')), reason };
+    expect(applyDelivery(NO_RECORD, delivered, NOW).lastNotified).toMatchObject({ firing: ['a'], resolved: [] });
+  });
+});
+
+describe('applyDelivery, if another notifier has used the same sequence number', () => {
+  it("doesn't replace its later resolved notification, so that the alert is sent again", () => {
+    const delivered = pendingOf(2, notifiedAlert('a'));
+    const later = { sequence: 2, atMs: NOW + 1, firing: [], resolved: ['a'] };
+    expect(applyDelivery(recordWith(delivered, later), delivered, NOW).lastNotified?.firing).toEqual([]);
+  });
+});

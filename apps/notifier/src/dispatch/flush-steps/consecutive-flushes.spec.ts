@@ -5,7 +5,7 @@ import { anAlert, aStoredAlert } from '../../app/testing/an-alert';
 import type { Route } from '../../routing/route';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
 import { LOST_RECORD, NO_RECORD } from '../../storage/notifications/notification-record';
-import { amendRecord } from './flush';
+import { amendRecord, buildNotifiedAlert } from './flush';
 import { applyImportHold, getNextHoldCheckMs } from './hold-after-import';
 import { isResolvedOnlyInBackup } from './restored-state';
 import { FlushedGroup, toTimeMs } from './testing/flushed-group';
@@ -30,6 +30,10 @@ describe("the group's own receiver", () => {
     expect(group.at(61).flush()).toEqual(['team/slack repeat interval elapsed: a, b']);
     expect(group.at(122).flush(stillSending('b'))).toEqual(['team/slack repeat interval elapsed: a, b']);
     expect(group.at(183).flush(stillSending('neither'))).toEqual([]);
+  });
+
+  it('is told that an alert is new even if a repeat is due at the same time', () => {
+    expect(aNotifiedGroup(SLACK).at(61).fire('c').flush()).toEqual(['team/slack new alerts added: a, b, c']);
   });
 
   it("doesn't lose an undelivered notification to an early flush", () => {
@@ -141,6 +145,16 @@ describe('an acknowledgement', () => {
     group.at(1).acknowledge('a', { untilMs }).acknowledge('b').flush();
     group.at(2).resolve('b').flush();
     expect(group.at(5).flush()).toEqual(['team/pagerduty not acknowledged: a']);
+  });
+
+  it('is taken back in PagerDuty even if a repeat is due at the same time', () => {
+    const group = aNotifiedGroup({ 'team/pagerduty': {} });
+    group
+      .at(1)
+      .acknowledge('a', { untilMs: toTimeMs(70) })
+      .acknowledge('b')
+      .flush();
+    expect(group.at(70).flush()).toEqual(['team/pagerduty not acknowledged: a, b']);
   });
 
   it('is taken back even if it is no longer stored', () => {
@@ -280,5 +294,16 @@ describe('during the hold after an import', () => {
   ])('a group with a `group_wait` of %i ms is checked again after %i ms', (groupWaitMs, expectedMs) => {
     const route = { groupWaitMs, groupIntervalMs: 300_000 } as Route;
     expect(getNextHoldCheckMs(hold, route, hold.sinceMs)).toBe(hold.sinceMs + expectedMs);
+  });
+});
+
+describe('buildNotifiedAlert', () => {
+  it('converts a firing alert without on-call state, as route labels need', () => {
+    expect(buildNotifiedAlert(aStoredAlert({}, { endsAtMs: toTimeMs(5) }), toTimeMs(0)).endsAtMs).toBe(0);
+  });
+
+  it('marks an end by `resolve_timeout` as inferred', () => {
+    const alert = aStoredAlert({}, { endsAtMs: toTimeMs(5), timeout: true });
+    expect(buildNotifiedAlert(alert, toTimeMs(6)).resolution?.isInferred).toBe(true);
   });
 });

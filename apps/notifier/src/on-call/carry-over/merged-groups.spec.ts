@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { anIntegration, aRoute } from '../../app/testing/a-config';
 import { aStoredAlert } from '../../app/testing/an-alert';
-import { FlushedGroup } from '../../dispatch/flush-steps/testing/flushed-group';
+import { FlushedGroup, toTimeMs } from '../../dispatch/flush-steps/testing/flushed-group';
 import { GroupIndex, type GroupRef } from '../../dispatch/groups';
 import { IntegrationRegistry } from '../../receivers/configured.integration';
 import { buildRouteTree, type RouteSpec } from '../../routing/route';
+import { NO_ESCALATION } from '../../storage/notifications/group-records';
 import { carryOverRecords, findMoves } from './carry-over';
 
 const PEOPLE = { 'alice/ntfy': {}, 'bob/ntfy': {} };
@@ -72,6 +73,40 @@ describe.each(['in order', 'in reverse order'])('a group that a route edit has m
     expect(after.sequence).toBeGreaterThan(before.sequence);
   });
 
+  it('takes over the highest sequence numbers, so that older copies of its records lose', () => {
+    const group = merge(aGroup().at(6), flushed(aGroup().fire('a')), flushed(aGroup().at(5).fire('b')));
+    expect(group.load().escalation?.sequence).toBe(toTimeMs(5));
+    expect(group.records.get('alice/ntfy/0')?.lastNotified?.sequence).toBe(toTimeMs(5));
+  });
+
+  it('gives the escalation a higher sequence number than its own that has ended', () => {
+    const ended = aGroup().at(6);
+    ended.write([], { ...NO_ESCALATION, sequence: toTimeMs(5) });
+    expect(merge(ended, flushed(aGroup().fire('a'))).load().escalation?.sequence).toBeGreaterThan(toTimeMs(5));
+  });
+
+  it('pages for an alert whose end was reported after its own outdated page', () => {
+    const source = flushed(flushed(aGroup().fire('a', 'b')).at(0.5));
+    source.at(2).resolve('a').flush();
+    const outdated = flushed(aGroup().at(1).fire('a', 'b'));
+    expect(merge(outdated.at(3), source).flush()).toEqual(['alice/ntfy page: a, b']);
+  });
+
+  it('continues an escalation that has changed since its own outdated one, without a notification', () => {
+    const source = flushed(flushed(aGroup().fire('a')).at(6));
+    const outdated = flushed(aGroup().at(5).fire('a'));
+    expect(merge(outdated.at(10), source).flush()).toEqual(['bob/ntfy page: a']);
+  });
+
+  it('places the call that only the earlier escalation still owes', () => {
+    const owing = flushed(flushed(aGroup(PHONE).fire('a')).at(3));
+    owing.at(5).setContact('alice/phone', 'hangs').fire('c').flush();
+    const called = flushed(flushed(aGroup(PHONE).at(1).fire('b')).at(4));
+    expect(merge(aGroup(PHONE).fire('a', 'b', 'c').at(6), owing, called).flush()).toEqual([
+      'alice/phone page: c, a, b',
+    ]);
+  });
+
   it('pages for alerts that had no escalation yet', () => {
     const ended = flushed(flushed(aGroup().fire('a')).at(1).acknowledge('a'));
     expect(merge(aGroup().fire('b').at(2), ended, aGroup().fire('b')).flush()).toEqual(['alice/ntfy page: b']);
@@ -134,6 +169,10 @@ describe.each(['in order', 'in reverse order'])('a group that a route edit has m
 describe('findMoves', () => {
   const alert = aStoredAlert({ alertname: 'a' });
   const anIndex = (route: Partial<RouteSpec>) => new GroupIndex(buildRouteTree(aRoute(route)), [alert]);
+
+  it('skips an alert that is no longer stored', () => {
+    expect(findMoves(anIndex({}), anIndex({ groupBy: 'all' }), { get: () => undefined }, () => true)).toEqual([]);
+  });
 
   it.each<[string, Partial<RouteSpec>, object[]]>([
     ['finds an alert whose `group_by` has changed', { groupBy: 'all' }, [[true, new Set([alert.fingerprint])]]],

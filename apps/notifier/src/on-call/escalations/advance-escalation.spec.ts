@@ -88,6 +88,11 @@ describe('advanceEscalation', () => {
     ]);
   });
 
+  it("pages the group's receiver after hundreds of steps in which no one is on call", () => {
+    const empty = Array.from({ length: 200 }, (_, index) => ({ afterMs: index * MINUTE, names: [], people: [] }));
+    expect(play(0, always, { steps: empty })).toEqual(['0 own: nobody reached']);
+  });
+
   it('waits for the time of a first step that does not begin immediately', () => {
     expect(play(60, always, { steps: steps.slice(1) })).toEqual(['10 bob: step']);
   });
@@ -173,6 +178,31 @@ describe('advanceEscalation', () => {
       'from the first step after a reassignment during a pause',
       [at(0), at(1, paused), at(3, { reassignments })],
       ['erin', 'alice'],
+    ],
+    [
+      'from the first step after a reassignment at the start of a pause',
+      [at(0), at(3, paused), at(4, { reassignments })],
+      ['erin', 'alice'],
+    ],
+    [
+      'from the first step after a long pause that a short firing has ended',
+      [at(0), at(1, paused), at(101, { resolvedMs: at(100).nowMs })],
+      ['alice'],
+    ],
+    [
+      'someone who has come back on call',
+      [at(0, { steps: thenCarol }), at(1, { steps: [steps[0]!, thenCarol[1]!] }), at(2, { steps: thenCarol })],
+      ['bob'],
+    ],
+    [
+      'from the first step if the clock was set back to before a step that paged no one',
+      [0, 10, 5].map((minute) => at(minute, { steps: [steps[0]!, { ...steps[1]!, names: [], people: [] }] })),
+      ['alice'],
+    ],
+    [
+      "the group's receiver if the clock was set back by seconds since the last step",
+      [at(0, { steps: together }), at(-0.05, { steps: together, ...failed('alice', 'bob') })],
+      ['own'],
     ],
     ['a running step without waiting for an assignee', [at(0), at(10, { heldUntilMs: at(14).nowMs })], ['bob']],
     [

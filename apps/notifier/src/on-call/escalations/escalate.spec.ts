@@ -1,6 +1,9 @@
+import { UTC } from '@tocsin/go/time/zone';
 import { describe, expect, it } from 'vitest';
+import { amendRecord } from '../../dispatch/flush-steps/flush';
 import { FlushedGroup, toTimeMs } from '../../dispatch/flush-steps/testing/flushed-group';
 import { DEFAULT_LIMITS } from '../../receivers/delivery';
+import { NO_RECORD } from '../../storage/notifications/notification-record';
 
 const EARLY = { isEarly: true };
 const PEOPLE = { 'alice/ntfy': {}, 'bob/ntfy': {}, 'carol/ntfy': {}, 'dave/ntfy': {} };
@@ -23,6 +26,11 @@ describe('a person who was paged', () => {
     expect(group.nextMinute).toBe(10);
     expect(group.at(2).flush()).toEqual(['alice/ntfy page: c, a, b']);
     expect(group.at(10).flush(EARLY)).toEqual(['bob/ntfy page: a, b, c']);
+  });
+
+  it("is paged for a new alert that the group's receiver is notified of, too", () => {
+    const group = aPagedGroup({ 'team/slack': {} }).at(1).fire('c');
+    expect(onlyPages(group.flush())).toEqual(['alice/ntfy page: c, a, b']);
   });
 
   it('is paged when an alert returns whose end only one contact method has reported', () => {
@@ -146,6 +154,18 @@ describe('an undelivered page', () => {
     expect(group.at(0.5).flush(EARLY)).toEqual(['alice/ntfy page: a, b']);
   });
 
+  it("doesn't list an alert as resolved that has fired again", () => {
+    const group = aPagedGroup();
+    group.at(1).setContact('alice/ntfy', 'hangs').resolve('a').fire('c').flush();
+    expect(group.at(1.5).setContact('alice/ntfy', 'works').fire('a').flush()).toEqual(['alice/ntfy page: c, a, b']);
+  });
+
+  it("is replaced by the person's next page", () => {
+    const group = aPagedGroup({}, 'hangs');
+    group.at(0.5).reassign('a', 'alice').flush();
+    expect(group.records.get('alice/ntfy/0')?.pending).toMatchObject({ pagedAtMs: toTimeMs(0.5) });
+  });
+
   it('includes an alert that has taken the place of another', () => {
     const group = aPagedGroup({}, 'hangs').setContact('alice/ntfy', 'works');
     expect(group.at(0.5).resolve('a').fire('c').flush()).toEqual(['alice/ntfy page: b, c']);
@@ -215,6 +235,41 @@ describe('a phone with `after: 3m`', () => {
     expect(group.at(4).flush()).toEqual(['alice/phone page: a']);
   });
 
+  it('waits during a silence, and rings afterward', () => {
+    const group = aPagedGroup(phone);
+    expect(group.at(3).silenceOnly('a', 'b').flush()).toEqual([]);
+    expect(group.at(4).silenceOnly().flush()).toEqual(['alice/phone page: a, b']);
+  });
+
+  describe("whose person's shift ends during the delay", () => {
+    const overrides = [
+      { person: 'alice', startMs: toTimeMs(0), endMs: toTimeMs(2) },
+      { person: 'bob', startMs: toTimeMs(2), endMs: toTimeMs(60) },
+    ];
+    const schedule = { name: 'primary', zone: UTC, rotations: [], overrides };
+
+    it.each([
+      ['rings if another step that has run names them', 0.5, false, true],
+      ['rings if the alert was reassigned to them', 10, true, true],
+      ["doesn't ring if only a later step names them", 10, false, false],
+    ])('%s', (_, stepMinute, isReassigned, shouldRing) => {
+      const group = new FlushedGroup({ ...PEOPLE, ...phone }, { 0: schedule, [stepMinute]: 'alice', 30: 'dave' }).fire(
+        'a',
+      );
+      if (isReassigned) group.reassign('a', 'alice');
+      for (const minute of [0, 0.5, 2]) group.at(minute).flush();
+      expect(group.at(3).flush()).toEqual(shouldRing ? ['alice/phone page: a'] : []);
+    });
+  });
+
+  it("replaces a call that is still waiting with the next step's", () => {
+    const group = new FlushedGroup({ ...PEOPLE, ...phone }, { 0: 'alice', 5: 'alice' })
+      .setContact('alice/phone', 'hangs')
+      .fire('a');
+    for (const minute of [0, 3, 5]) group.at(minute).flush();
+    expect(group.records.get('alice/phone/0')?.pending).toMatchObject({ pagedAtMs: toTimeMs(5) });
+  });
+
   it('counts its delay from the first page', () => {
     const group = aPagedGroup(phone);
     group.at(1).fire('c').flush();
@@ -263,7 +318,54 @@ describe('a phone with `after: 3m`', () => {
   });
 });
 
+describe('a contact method with `after: 3m` that also gets updates', () => {
+  const slack = { 'alice/slack': { afterMs: 180_000 } };
+  const key = 'alice/slack/0';
+
+  it('is used again within a minute if a failed update may have said that the alert has resolved', () => {
+    const group = aPagedGroup(slack);
+    group.at(3).flush();
+    group.at(3.2).setContact('alice/slack', 'rejects').resolve('a').flush();
+    expect(group.at(3.5).setContact('alice/slack', 'works').fire('a').flush()).toContain('alice/slack page: a, b');
+  });
+
+  it.each([
+    ['an earlier escalation', -60, 3.5],
+    ['an earlier step', 0, 2],
+  ])("doesn't let a recent update count as a page if its last page was for %s", (_, pagedMinute, stepMinute) => {
+    const group = new FlushedGroup({ ...PEOPLE, ...slack }, { 0: 'alice', [stepMinute]: 'alice' }).fire('a');
+    for (const minute of [0, 2, 3]) group.at(minute).flush();
+    // Turn the page of minute 3 into an update, which keeps the time of the page before it.
+    group.records.set(key, amendRecord(group.records.get(key)!, { pagedAtMs: toTimeMs(pagedMinute) }));
+    expect(group.at(3.5).flush()).toContain('alice/slack page: a');
+  });
+
+  it('is used although an update has failed whose sequence number is ahead, because the clock was set back', () => {
+    const group = aPagedGroup(slack);
+    const { lastFailed } = aPagedGroup({}, 'rejects').records.get('alice/ntfy/0')!;
+    group.records.set(key, { ...NO_RECORD, lastFailed: { ...lastFailed!, sequence: toTimeMs(60) } });
+    expect(group.at(3).flush()).toEqual(['alice/slack page: a, b']);
+  });
+});
+
 describe('a phone without `after`', () => {
+  it('rings if its call was lost during a long wait for its rate limit', () => {
+    const limits = { ...DEFAULT_LIMITS, rate: { perSecond: 1 / 300, burst: 1 } };
+    const group = new FlushedGroup({ ...PEOPLE, 'alice/phone': { takesOnlyPages: true, limits } }, STEPS);
+    group.setContact('alice/phone', 'hangs').fire('a').flush();
+    expect(group.at(8).losePending().setContact('alice/phone', 'works').flush()).toEqual(['alice/phone page: a']);
+  });
+
+  it("rings after a lost call if it belongs to the group's receiver, which no step names", () => {
+    const group = new FlushedGroup(
+      { 'team/slack': {}, 'team/phone': { takesOnlyPages: true }, ...PEOPLE },
+      { 0: 'alice' },
+    );
+    group.setContact('alice/ntfy', 'rejects').fire('a').flush();
+    group.at(0.1).setContact('team/phone', 'hangs').flush();
+    expect(group.at(1).losePending().setContact('team/phone', 'works').flush()).toEqual(['team/phone page: a']);
+  });
+
   it('rings if its call was lost after another contact method delivered the page', () => {
     const group = new FlushedGroup({ ...PEOPLE, 'alice/phone': { takesOnlyPages: true } }, STEPS);
     group.setContact('alice/phone', 'hangs').fire('a').flush();
@@ -345,6 +447,14 @@ describe('acknowledged alerts that are reassigned', () => {
     expect(group.at(5).flush(EARLY)).toEqual(['erin/phone page: a, b']);
   });
 
+  it("ring the second assignee's delayed phone before any step has run", () => {
+    const phone = { takesOnlyPages: true, afterMs: 180_000 } as const;
+    const group = reassignAtMinute2('dave', { 'dave/phone': phone, 'erin/phone': phone });
+    group.flush();
+    group.at(3).reassign('a', 'erin').reassign('b', 'erin').flush();
+    expect(group.at(6).flush(EARLY)).toContain('erin/phone page: a, b');
+  });
+
   it('ask for a flush at the time of a reassignment by a notifier whose clock is ahead', () => {
     const group = reassignAtMinute2('erin');
     group.at(1.95).flush(EARLY);
@@ -376,5 +486,6 @@ describe('an escalation', () => {
   it("leaves the group's receiver its notification of a new alert if no one is reachable", () => {
     const group = new FlushedGroup({ 'team/slack': {} }, STEPS);
     expect(group.fire('a').flush()).toEqual(['team/slack first notification: a']);
+    expect(group.records.get('team/slack/0')?.lastNotified?.pagedAtMs).toBe(toTimeMs(0));
   });
 });

@@ -1,9 +1,11 @@
+import { ascending } from '@tocsin/common/order';
 import { anIntegration, aRoute } from '../../../app/testing/a-config';
 import { anAlert } from '../../../app/testing/an-alert';
 import { NO_SUPPRESSION } from '../../../app/testing/no-suppression';
 import type { Acknowledgement } from '../../../on-call/acknowledgements/acknowledgement';
 import { OnCallGroup } from '../../../on-call/on-call-group';
 import { buildPolicy, type EscalationPolicy } from '../../../on-call/policies/escalation-policy';
+import type { Schedule } from '../../../on-call/schedules/schedule';
 import type { Integration } from '../../../receivers/integration';
 import { buildRouteTree } from '../../../routing/route';
 import type { StoredAlert } from '../../../storage/alerts/alert-store';
@@ -55,14 +57,16 @@ export class FlushedGroup {
   private silenced: readonly string[] = [];
 
   /** The keys of `contacts` are names such as `alice/ntfy`. Without `peopleByMinute`, there is no escalation policy. */
-  constructor(contacts: Record<string, Partial<Integration>>, peopleByMinute: Record<number, string> = {}) {
+  constructor(contacts: Record<string, Partial<Integration>>, peopleByMinute: Record<number, string | Schedule> = {}) {
     this.integrations = Object.entries(contacts).map(([name, settings]) => {
       const [receiver = '', kind = ''] = name.split('/');
       return anIntegration({ receiver, kind, ...settings });
     });
-    const steps = Object.entries(peopleByMinute).map(([minute, names]) => {
-      return { afterMs: Number(minute) * MINUTE_MS, people: names.split(' '), receivers: [], schedules: [] };
+    const steps = Object.entries(peopleByMinute).map(([minute, who]) => {
+      const targets = typeof who === 'string' ? { people: who.split(' ') } : { schedules: [who] };
+      return { afterMs: Number(minute) * MINUTE_MS, people: [], receivers: [], schedules: [], ...targets };
     });
+    steps.sort(ascending('afterMs'));
     this.policy = steps.length === 0 ? null : buildPolicy(steps, { repeat: 0, repeatAfterMs: null }, null);
   }
 
