@@ -1,5 +1,5 @@
 /** The status, headers, and body of a response. */
-interface ReplyParts {
+interface ReplyInit {
   /** Default: 200. */
   readonly status?: number;
   /** A list is sent as one header line for each item. */
@@ -13,10 +13,10 @@ interface ReplyParts {
  * the headers don't end up in the response to an error. The adapter from `createAdapter` sends it.
  */
 export class HttpReply {
-  constructor(readonly parts: ReplyParts) {}
+  constructor(readonly parts: ReplyInit) {}
 }
 
 /** Returns a redirect with status 302. */
-export function redirectTo(url: string, headers: ReplyParts['headers'] = {}): HttpReply {
+export function redirectTo(url: string, headers: ReplyInit['headers'] = {}): HttpReply {
   return new HttpReply({ status: 302, headers: { ...headers, Location: url } });
 }
