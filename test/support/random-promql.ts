@@ -39,6 +39,9 @@ const OF_GAUGES = ['delta', 'idelta', 'deriv', 'changes'] as const;
 /** Removes infinities. At an exact rank, the quantiles of Prometheus 2 multiply them by 0, which gives NaN. */
 const finite = (vector: string): string => `clamp(${vector}, -1e300, 1e300)`;
 
+/** Moves values off the points at which `floor` or `round` jump. In Prometheus 2, an average of 376 can be 375.999…. */
+const offSteps = (vector: string): string => `(${vector}) + 0.000137`;
+
 /** Makes expressions for instant vectors that have the same result in Prometheus 2.42, Debian's version, and in
  *  Prometheus 3. The older one has no `atan2` with scalars, stops evaluating `timestamp` and `predict_linear` with `@`,
  *  and computes the deviation of a single NaN as 0. `endMs`: the time of the last sample. */
@@ -58,10 +61,13 @@ export class RandomPromql {
       () => this.aggregation(inner()),
       () => this.binary(depth),
       () => this.binary(depth),
-      () => `${this.random.pick(MATH)}(${inner()})`,
+      () => {
+        const name = this.random.pick(MATH);
+        return `${name}(${name === 'ceil' || name === 'floor' ? offSteps(inner()) : inner()})`;
+      },
       () => `${this.random.pick(DATES)}(${this.selector(this.random.pick(COUNTERS))})`,
       () => `clamp(${inner()}, ${this.random.integer(-5, 5)}, ${this.scalar(depth - 1)})`,
-      () => `round(${inner()}, ${this.random.pick(['1', '0.1', '5'])})`,
+      () => `round(${offSteps(inner())}, ${this.random.pick(['1', '0.1', '5'])})`,
       () => `-(${inner()})`,
       () => `absent(${inner()})`,
       () => `timestamp(${this.selector(this.random.pick(GAUGES))})`,
