@@ -77,7 +77,8 @@ const report = await runTests(filters);
 if (flags.report !== undefined) writeFileSync(flags.report, JSON.stringify(report));
 
 const results = new TestResults(report);
-const retriedFiles = results.failedFiles.filter((file) => MAY_BE_FLAKY.test(file));
+// `test:all` would draw a new seed for the second run, and so hide what the first one has found.
+const retriedFiles = tier === TIERS.all ? [] : results.failedFiles.filter((file) => MAY_BE_FLAKY.test(file));
 if (retriedFiles.length <= MAX_RETRIED_FILES) {
   for (const file of retriedFiles) {
     console.log(`\nRunning ${file} again, alone`);
