@@ -133,6 +133,7 @@ function addCommands(commands) {
       setup.push(`export FONTCONFIG_FILE=${quote(writeFontConfig())}`);
     }
     if (!existsSync(program)) continue;
+    if (command === 'openssl') setup.push(`export OPENSSL_CONF=${quote(`${UNPACKED}/etc/ssl/openssl.cnf`)}`);
     if (command === 'prometheus-alertmanager' || command === 'amtool') {
       redirectAlertmanagerFiles(program);
       setup.push(`exec 9<${quote(UNPACKED + ALERTMANAGER_FILES)}`);
