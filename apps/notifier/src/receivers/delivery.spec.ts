@@ -36,10 +36,15 @@ describe('getAttemptTimeoutMs', () => {
     [
       'is the configured timeout',
       { attemptTimeoutMs: 2_000 },
-      { deadlineMs: 300_000, kind: 'page', isLoud: true, pagedAtMs: 0 },
+      { deadlineMs: 300_000, kind: 'page', keepsConfiguredPriority: false, pagedAtMs: 0 },
       2_000,
     ],
-    ['is 30 seconds for a page', {}, { deadlineMs: 300_000, kind: 'page', isLoud: true, pagedAtMs: 0 }, 30_000],
+    [
+      'is 30 seconds for a page',
+      {},
+      { deadlineMs: 300_000, kind: 'page', keepsConfiguredPriority: false, pagedAtMs: 0 },
+      30_000,
+    ],
     ['is 30 seconds for an update', {}, { deadlineMs: 300_000, kind: 'update' }, 30_000],
   ] as const)('%s', (_, own, pending, timeoutMs) => {
     expect(getAttemptTimeoutMs(mergeLimits({}, own), pending, 300_000, 0)).toBe(timeoutMs);

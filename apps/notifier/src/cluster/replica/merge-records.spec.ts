@@ -201,7 +201,7 @@ describe('cancelIfOutdated', () => {
   it.each<[string, PendingNotification | null, NotificationRecord | null]>([
     ['cancels a notification from before outage mode', pending(9, 9), record({ isCancelled: true })],
     ['keeps a notification that another notifier has decided on since', pending(11, 11), null],
-    ['keeps a page', { ...pending(9, 9), kind: 'page', isLoud: true, pagedAtMs: 9 }, null],
+    ['keeps a page', { ...pending(9, 9), kind: 'page', keepsConfiguredPriority: false, pagedAtMs: 9 }, null],
     ['keeps a record without a pending notification', null, null],
   ])('%s', (_, stored, expected) => expect(cancelIfOutdated(record({ pending: stored }), 10)).toEqual(expected));
 });

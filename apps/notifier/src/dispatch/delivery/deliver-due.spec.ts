@@ -487,7 +487,7 @@ describe('a page whose deadline passed before the notifier started', () => {
       pending: {
         ...stored.pending!,
         kind: 'page' as const,
-        isLoud: true,
+        keepsConfiguredPriority: false,
         pagedAtMs: startMs - 2,
         deadlineMs: startMs - 1,
       },

@@ -241,7 +241,7 @@ export class DeliveryReportService {
         groupLabels: group.groupLabels,
         ...(messageId !== undefined && { messageId }),
         // The API shows this detail, so it keeps its released name.
-        ...(pending.kind === 'page' && pending.isLoud && { calledAtMs: pending.pagedAtMs }),
+        ...(pending.kind === 'page' && !pending.keepsConfiguredPriority && { calledAtMs: pending.pagedAtMs }),
         ...(group.receiver !== integration.receiver && { groupReceiver: group.receiver }),
         ...detail,
       },

@@ -86,7 +86,7 @@ describe('decideDeliveryStep', () => {
       ).kind;
     const unreported = {
       kind: 'acknowledgement',
-      isQuiet: true,
+      keepsConfiguredPriority: false,
       reason: 'acknowledged',
       acknowledgement,
       acknowledged: { a: NOW - 20 },
@@ -94,7 +94,12 @@ describe('decideDeliveryStep', () => {
     expect(stepFor(unreported, {})).toBe('send');
     expect(stepFor(unreported, { acknowledged: { a: NOW - 30 } })).toBe('send');
     expect(stepFor(unreported, { acknowledged: { a: NOW - 20 } })).toBe('superseded');
-    const page = { kind: 'page', isLoud: true, reason: 'not acknowledged', pagedAtMs: NOW - 10 } as const;
+    const page = {
+      kind: 'page',
+      keepsConfiguredPriority: false,
+      reason: 'not acknowledged',
+      pagedAtMs: NOW - 10,
+    } as const;
     expect(stepFor(page, {})).toBe('send');
     expect(stepFor(page, { pagedAtMs: NOW - 10 })).toBe('superseded');
     const end = { reason: 'not acknowledged', acknowledged: { a: null } } as const;
@@ -153,7 +158,7 @@ describe('decideDeliveryStep', () => {
   });
 
   it.each<[string, PendingKind<NotifiedAlert>, string]>([
-    ['sends a page that waited for a limit', { kind: 'page', isLoud: true, pagedAtMs: NOW }, 'send'],
+    ['sends a page that waited for a limit', { kind: 'page', keepsConfiguredPriority: false, pagedAtMs: NOW }, 'send'],
     ['drops any other notification', { kind: 'alerts' }, 'interrupted'],
   ])('%s if the notifier started after its deadline', (_, changes, kind) => {
     const record = recordWith({ ...pendingOf(2, notifiedAlert('a')), ...changes });

@@ -43,9 +43,9 @@ export function decideAcknowledgement<Verdict extends NotifyVerdict>(
   lastNotified: DeliveredNotification | null,
   { hasUnreported, isOutdated }: AcknowledgementChanges,
 ): Verdict | 'acknowledged' | 'not acknowledged' {
-  const isQuiet = verdict === 'none' || verdict === 'repeat interval elapsed';
-  if (lastNotified === null || !(isQuiet || verdict === 'some alerts resolved')) return verdict;
-  if (isOutdated && isQuiet) return 'not acknowledged';
+  const isUnchanged = verdict === 'none' || verdict === 'repeat interval elapsed';
+  if (lastNotified === null || !(isUnchanged || verdict === 'some alerts resolved')) return verdict;
+  if (isOutdated && isUnchanged) return 'not acknowledged';
   return hasUnreported ? 'acknowledged' : verdict;
 }
 

@@ -266,7 +266,7 @@ describe('decideFlush, while a page is being sent', () => {
     ...pendingWith(0),
     alerts: [buildNotifiedAlert(stored('a'), NOW)],
     kind: 'page',
-    isLoud: true,
+    keepsConfiguredPriority: false,
     pagedAtMs,
   };
   const decideFor = (...members: StoredAlert[]) =>
@@ -281,7 +281,7 @@ describe('decideFlush, while a page is being sent', () => {
 
   it('replaces it only with a page, with the alerts that have joined', () => {
     const pending = decideFor(stored('a'), stored('b'))?.record.pending;
-    expect(pending).toMatchObject({ kind: 'page', isLoud: true, pagedAtMs });
+    expect(pending).toMatchObject({ kind: 'page', keepsConfiguredPriority: false, pagedAtMs });
     expect(pending?.alerts.map(({ fingerprint }) => fingerprint)).toEqual(['a', 'b']);
   });
 

@@ -217,7 +217,7 @@ function applyDraft(
 
 function decideKind({ page, acknowledgement, integration: { isOwn } }: NotificationDraft): PendingKind<NotifiedAlert> {
   if (page) return { kind: 'page', ...page, ...(acknowledgement && { acknowledgement }) };
-  if (acknowledgement) return { kind: 'acknowledgement', acknowledgement, isQuiet: !isOwn };
+  if (acknowledgement) return { kind: 'acknowledgement', acknowledgement, keepsConfiguredPriority: isOwn };
   return { kind: isOwn ? 'alerts' : 'update' };
 }
 

@@ -60,7 +60,7 @@ describe('a stored notification', () => {
       ...aPending({ alerts: [notified(STORED)] }),
       kind: 'acknowledgement',
       acknowledgement,
-      isQuiet: false,
+      keepsConfiguredPriority: true,
     } as const;
     expect(encode(created)).not.toMatch(/DiskFull|Other|91%/);
     expect(expandNotification(store(created), view(STORED, OTHER))).toEqual(created);

@@ -448,7 +448,7 @@ export function aPendingNotification(sequence: number): PendingNotification {
     sequence,
     reason: 'first notification',
     kind: 'acknowledgement',
-    isQuiet: true,
+    keepsConfiguredPriority: false,
     decidedAtMs: 1_000,
     deadlineMs: 2_000,
     attempts: 1,

@@ -31,7 +31,7 @@ describe('getFloodPlace', () => {
   ])('tells whether %s stands back', (_, names, isDelayed) => expect(getPlace(names).delayMs > 0).toBe(isDelayed));
 
   it('never makes a notification wait while its integration has room', () => {
-    const record = { ...NO_RECORD, pending: { kind: 'page', isLoud: true } as PendingNotification };
+    const record = { ...NO_RECORD, pending: { kind: 'page', keepsConfiguredPriority: false } as PendingNotification };
     expect(getDeliveryDueMs(record, [], 0, getPlace(['Flood'], 'ffffff'))).toBeLessThan(0);
   });
 });
@@ -46,7 +46,7 @@ describe('getDeliveryDueMs', () => {
   const first = withPending({ reason: 'first notification' });
 
   it('orders notifications by their kind, by whether their name floods, and then by severity', () => {
-    const pages = [first, withPending({ kind: 'page', isLoud: true })];
+    const pages = [first, withPending({ kind: 'page', keepsConfiguredPriority: false })];
     const followUps = [
       withPending({}),
       withPending({ attempts: 1 }),
@@ -100,7 +100,7 @@ describe('getDeliveryDueMs', () => {
 });
 
 describe('getCallDueMs', () => {
-  const page = { ...NO_RECORD, pending: { kind: 'page', isLoud: true } as PendingNotification };
+  const page = { ...NO_RECORD, pending: { kind: 'page', keepsConfiguredPriority: false } as PendingNotification };
   const getDueMs = (severity: string, delayMs: number) =>
     getCallDueMs(page, [{ labels: { severity } }], 0, { rangeMs: delayMs, delayMs });
   // The places of 3,000 groups with the same alert name.
