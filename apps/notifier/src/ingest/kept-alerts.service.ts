@@ -66,6 +66,10 @@ export class KeptAlertsService {
   stop(): void {
     this.isStopped = true;
     this.timer?.cancel();
+    if (this.kept.size === 0) return;
+    this.log.warn('Stopping while alerts are waiting for Redis; they take effect only if they are sent again', {
+      alerts: this.kept.size,
+    });
   }
 
   private async store({ alerts, atMs, sender }: KeptBatch): Promise<BudgetRejection | null> {

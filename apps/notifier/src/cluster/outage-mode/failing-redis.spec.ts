@@ -4,7 +4,7 @@ import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { type Alert, isResolved } from '@tocsin/labels/alert';
 import type { Platform } from '@tocsin/state/instance/platform';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { activateConfig } from '../../config/active-config';
 import { IngestAlertsService } from '../../ingest/ingest-alerts.service';
 import { KeptAlertsService } from '../../ingest/kept-alerts.service';
@@ -109,7 +109,7 @@ async function setUp() {
   };
   const send = (lifetimeS: number) => intake.ingest([message(lifetimeS)], clock.nowMs());
   const sendInVain = (lifetimeS: number) => expect(send(lifetimeS)).rejects.toThrow();
-  return { clock, redis, mode, mayFlush, message, seen, run, send, sendInVain };
+  return { clock, redis, mode, intake, mayFlush, message, seen, run, send, sendInVain };
 }
 
 describe('a notifier whose Redis is failing', () => {
@@ -120,6 +120,16 @@ describe('a notifier whose Redis is failing', () => {
     await run(6, COMMANDS);
     await run(5);
     expect([seen, mode.status().phase]).toEqual([['firing'], 'shared']);
+  });
+
+  it('says how many alerts it drops if it stops before Redis is back', async () => {
+    const { run, sendInVain, intake } = await setUp();
+    await run(1, COMMANDS);
+    await sendInVain(240);
+    const warn = vi.spyOn(log, 'warn');
+    onTestFinished(() => warn.mockRestore());
+    intake.stop();
+    expect(warn).toHaveBeenCalledWith(expect.stringContaining('alerts are waiting for Redis'), { alerts: 1 });
   });
 
   it.each([
