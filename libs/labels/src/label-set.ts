@@ -68,14 +68,17 @@ export function sortedNames(labels: Labels): string[] {
  * Source: Prometheus's `model.LabelSet.Before`.
  */
 export function compareLabelSets(a: Labels, b: Labels): number {
-  const namesA = sortedNames(a);
-  const namesB = sortedNames(b);
-  if (namesA.length !== namesB.length) return namesA.length - namesB.length;
-  for (const [at, name] of namesA.entries()) {
-    const byName = compareBytes(name, namesB[at]!);
-    if (byName !== 0) return -byName;
-    const byValue = compareBytes(a[name]!, b[name]!);
-    if (byValue !== 0) return byValue;
+  return compareFlattenedLabelSets(flattenLabels(a), flattenLabels(b));
+}
+
+/** Compares two results of `flattenLabels`, in the same order as `compareLabelSets`. */
+export function compareFlattenedLabelSets(a: readonly string[], b: readonly string[]): number {
+  if (a.length !== b.length) return a.length - b.length;
+  for (let at = 0; at < a.length; at++) {
+    const order = a[at] === b[at] ? 0 : compareBytes(a[at]!, b[at]!);
+    // If the names differ, the set with the later name lacks the other one's label.
+    const isName = at % 2 === 0;
+    if (order !== 0) return isName ? -order : order;
   }
   return 0;
 }
@@ -87,7 +90,9 @@ export function compareSeriesLabels(a: Labels, b: Labels): number {
 
 /** Returns `[name, value, name, value, …]` sorted by name, for callers that compare the same label sets many times. */
 export function flattenLabels(labels: Labels): readonly string[] {
-  return sortedNames(labels).flatMap((name) => [name, labels[name]!]);
+  const flattened: string[] = [];
+  for (const name of sortedNames(labels)) flattened.push(name, labels[name]!);
+  return flattened;
 }
 
 /** Compares two results of `flattenLabels`, in the same order as `compareSeriesLabels`. */

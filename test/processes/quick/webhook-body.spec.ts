@@ -2,7 +2,7 @@ import { parseRfc3339 } from '@tocsin/go/time/rfc3339';
 import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { fingerprint } from '@tocsin/labels/fingerprint';
 import type { Labels } from '@tocsin/labels/label-set';
-import { compareFlushOrder } from '@tocsin/notifier/dispatch/groups';
+import { compareFlushOrder } from '@tocsin/notifier/dispatch/flush-order';
 import { encodeAlertsMessage } from '@tocsin/notifier/receivers/integrations/webhook/webhook.integration';
 import { NotificationFacts } from '@tocsin/notifier/receivers/templates/notification-facts';
 import { aNotifiedAlert } from '@tocsin/notifier/receivers/integration.contract';

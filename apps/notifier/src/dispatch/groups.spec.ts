@@ -7,7 +7,8 @@ import { aRoute } from '../app/testing/a-config';
 import { aStoredAlert } from '../app/testing/an-alert';
 import { buildRouteTree, type RouteSpec } from '../routing/route';
 import type { AlertView, StoredAlert } from '../storage/alerts/alert-store';
-import { compareFlushOrder, GroupIndex, listGroupMembers } from './groups';
+import { compareFlushOrder } from './flush-order';
+import { GroupIndex, listGroupMembers } from './groups';
 
 const tree = buildRouteTree(
   route({ groupBy: ['alertname', 'job'] }, [
@@ -189,25 +190,3 @@ function equals(name: string, value: string): Matcher {
 function route(options: Partial<RouteSpec>, children: RouteSpec[] = []): RouteSpec {
   return aRoute({ ...options, children });
 }
-
-describe('compareFlushOrder', () => {
-  it.each([
-    ['alerts in the order of `job`', { job: 'a', instance: '9' }, { job: 'b', instance: '1' }],
-    [
-      'alerts with the same `job` in the order of `instance`',
-      { job: 'a', instance: '1', z: '9' },
-      { job: 'a', instance: '2' },
-    ],
-    ['alerts without `job` last', { job: 'z' }, { alertname: 'a' }],
-    ['alerts without `instance` last', { job: 'a', instance: 'z', x: '1' }, { job: 'a' }],
-    ['an empty `job` first', { job: '' }, { job: 'a' }],
-    ['alerts without `job` in the order of `instance`', { instance: 'a', x: '1' }, { instance: 'b' }],
-    ['alerts with fewer labels first', { job: 'a' }, { job: 'a', x: '1' }],
-    ['other alerts in the order of label values', { alertname: 'a' }, { alertname: 'b' }],
-    ['values in the order of bytes, not of UTF-16 units', { job: '\uffee' }, { job: '😀' }],
-  ])('puts %s', (_, first, second) => {
-    expect(compareFlushOrder({ labels: first }, { labels: second })).toBeLessThan(0);
-    expect(compareFlushOrder({ labels: second }, { labels: first })).toBeGreaterThan(0);
-    expect(compareFlushOrder({ labels: first }, { labels: { ...first } })).toBe(0);
-  });
-});

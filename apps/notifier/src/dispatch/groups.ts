@@ -1,11 +1,11 @@
 import { addCount, getOrAdd } from '@tocsin/common/collections';
-import { compareBytes } from '@tocsin/go/text/strings';
 import { type Alert, isResolved } from '@tocsin/labels/alert';
-import { compareLabelSets, type Labels, labelValue, pickLabels } from '@tocsin/labels/label-set';
+import { type Labels, labelValue, pickLabels } from '@tocsin/labels/label-set';
 import type { Arm } from '@tocsin/state/due-queue/due-queue';
 import { groupId, groupKey, matchRoutes, type Route, type RouteTree } from '../routing/route';
 import { type AlertChange, type AlertView, getAlerts, type StoredAlert } from '../storage/alerts/alert-store';
 import { countAlertCopies, estimateAlertBytes, estimateGroupBytes, MemoryUsage } from '../storage/alerts/memory-usage';
+import { sortInFlushOrder } from './flush-order';
 
 /** An alert group: a route and the values of its `group_by` labels. */
 export interface GroupRef {
@@ -245,25 +245,6 @@ function toLookupKey(route: Route, alert: Routable): string {
   return key;
 }
 
-/** Order of alerts in a notification: by `job`, then `instance`, then label set. Alerts without `job` or `instance`
- *  come last. Source: Alertmanager, `types.AlertSlice`. */
-export function compareFlushOrder(a: { readonly labels: Labels }, b: { readonly labels: Labels }): number {
-  return (
-    compareBy('job', a.labels, b.labels) ||
-    compareBy('instance', a.labels, b.labels) ||
-    compareLabelSets(a.labels, b.labels)
-  );
-}
-
-function compareBy(name: string, a: Labels, b: Labels): number {
-  const valueA = labelValue(a, name);
-  const valueB = labelValue(b, name);
-  if (valueA === valueB) return 0;
-  if (valueA === undefined) return 1;
-  if (valueB === undefined) return -1;
-  return compareBytes(valueA, valueB);
-}
-
 /** Returns whether any alert of the group is firing, even if it is suppressed. */
 export function isGroupFiring(
   groups: Pick<GroupIndex, 'members'>,
@@ -284,9 +265,9 @@ export function listGroupMembers(
 ): StoredAlert[] {
   const members = getAlerts(alerts, groups.members(groupId));
   if (groups.isInOrder(groupId)) return members;
-  members.sort(compareFlushOrder);
-  groups.keepOrder(groupId, members);
-  return members;
+  const sorted = sortInFlushOrder(members);
+  groups.keepOrder(groupId, sorted);
+  return sorted;
 }
 
 /**

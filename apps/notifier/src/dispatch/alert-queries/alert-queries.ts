@@ -6,7 +6,8 @@ import type { Matcher } from '@tocsin/labels/matchers/matcher';
 import type { Receiver } from '../../receivers/receiver.schema';
 import type { AlertView, StoredAlert } from '../../storage/alerts/alert-store';
 import type { Suppression } from '../../suppression/suppression';
-import { compareFlushOrder, type GroupIndex, type GroupRef } from '../groups';
+import { compareFlushOrder } from '../flush-order';
+import { type GroupIndex, type GroupRef } from '../groups';
 
 /** The in-memory state that alert queries search. */
 export interface AlertQuerySource {

@@ -202,12 +202,12 @@ export class NotificationFacts {
 
 /** Returns the labels that have the same value in all sets. */
 export function commonPairs(sets: readonly Labels[]): Labels {
-  const [first, ...others] = sets;
-  if (first === undefined || others.length === 0) return first ?? NO_LABELS;
-  const common: [string, string][] = [];
-  for (const name of Object.keys(first)) {
-    const value = labelValue(first, name);
-    if (value !== undefined && others.every((set) => labelValue(set, name) === value)) common.push([name, value]);
+  const [first = NO_LABELS] = sets;
+  if (sets.length < 2) return first;
+  let common = Object.entries(first);
+  for (const set of sets) {
+    const isInSet = ([name, value]: [string, string]): boolean => labelValue(set, name) === value;
+    if (!common.every(isInSet)) common = common.filter(isInSet);
   }
   return createLabels(common);
 }
