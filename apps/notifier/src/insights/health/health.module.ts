@@ -15,6 +15,7 @@ import { HealthController } from './health.controller';
 import { HealthService } from './health.service';
 import { InstallationFactsService } from './installation-facts.service';
 import { RestartAlertService } from './restart-alert.service';
+import { UnfinishedGroupsService } from './unfinished-groups.service';
 import { UnloadedChangesService } from './unloaded-changes.service';
 
 /** Checks whether monitoring works, from the targets to the notifications. */
@@ -32,6 +33,7 @@ import { UnloadedChangesService } from './unloaded-changes.service';
   controllers: [HealthController],
   providers: [
     DeliveryFactsService,
+    UnfinishedGroupsService,
     EvaluatorFactsService,
     EvaluatorStatusService,
     FaultAlertService,

@@ -2,6 +2,7 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { useRedis } from '@tocsin/state/testing/redis-fixture';
 import { describe, expect, it } from 'vitest';
 import { RedisTimeline } from './redis-timeline.store';
+import { ENTRY_LENGTH, PAGE_ENTRIES } from './timeline-store';
 import { CONTRACT_LIMITS, describeTimelineStore } from './timeline-store.contract';
 
 const redis = useRedis();
@@ -19,6 +20,21 @@ describeTimelineStore('redis', async () => {
 });
 
 describe('RedisTimeline', () => {
+  it('reads large batches a few at a time, once it knows their size', async () => {
+    const limits = { ...CONTRACT_LIMITS, maxEntries: 1_000_000 };
+    const timeline = new RedisTimeline({
+      redis: redis.connect().commands,
+      keys: redis.keys,
+      clock: new FakeClock(),
+      limits,
+    });
+    const message = 'x'.repeat(0.1 * PAGE_ENTRIES * ENTRY_LENGTH);
+    for (let batch = 0; batch < 45; batch++) await timeline.append([{ atMs: 0, kind: 'system', message }]);
+    const lengths = [];
+    for await (const page of timeline.batches(null)) lengths.push(page.length);
+    expect(lengths).toEqual([32, 10, 3]);
+  });
+
   it('lets the last states of keys expire', async () => {
     await open(new FakeClock()).append([{ ...event, state: { key: 'key', value: 'a' } }]);
     const leftMs = Math.max(...(await Promise.all(stateHashes().map((key) => redis.admin.pttl(key)))));

@@ -1,3 +1,4 @@
+import { sumBy } from '@tocsin/common/collections';
 import type { Clock } from '@tocsin/common/time/clock';
 import { createLuaCommand, type RedisClient, runLua } from '@tocsin/state/redis/lua-command.loader';
 import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
@@ -6,6 +7,7 @@ import type { TimelineEvent } from './timeline-event';
 import {
   encodeEvent,
   countEntries,
+  PAGE_ENTRIES,
   splitIntoBatches,
   type TimelineBatch,
   type TimelineLimits,
@@ -14,7 +16,7 @@ import {
 
 const appendTimeline = createLuaCommand('appendTimeline-3', appendTimelineLua);
 
-/** The number of batches that one Redis command reads. */
+/** The maximum number of batches that one Redis command reads. */
 const PAGE = 32;
 
 /** The dependencies and retention limits of `RedisTimeline`. */
@@ -73,10 +75,13 @@ export class RedisTimeline implements TimelineStore {
     const { redis, keys } = this.options;
     const end = after === null ? '-' : `(${after}`;
     let from = upTo ?? '+';
+    let count = PAGE;
     for (;;) {
-      const entries = await redis.xrevrange(keys.timeline(), from, end, 'COUNT', PAGE);
+      const entries = await redis.xrevrange(keys.timeline(), from, end, 'COUNT', count);
       if (entries.length === 0) return;
-      yield entries.map(toBatch);
+      const page = entries.map(toBatch);
+      yield page;
+      count = chooseNextCount(page);
       from = `(${entries.at(-1)?.[0] ?? ''}`;
     }
   }
@@ -93,6 +98,12 @@ export class RedisTimeline implements TimelineStore {
       from = `(${entries.at(-1)?.[0] ?? ''}`;
     }
   }
+}
+
+/** Returns how many batches to read next, assuming that they are as large as those of the previous page. */
+function chooseNextCount(previous: readonly TimelineBatch[]): number {
+  const entriesPerBatch = sumBy(previous, ({ text }) => countEntries(text)) / previous.length;
+  return Math.min(PAGE, Math.ceil(PAGE_ENTRIES / entriesPerBatch));
 }
 
 function toBatch([id, fields]: readonly [string, readonly string[]]): TimelineBatch {
