@@ -84,9 +84,11 @@ interface BoundsProps {
 function Months({ bounds, isContinued = false }: BoundsProps & { isContinued?: boolean }) {
   const { zone } = useSettings();
   const days = bounds.slice(0, -1);
+  // A month's last day is too narrow for a name, which would run into the next one.
+  const namesCurrentMonth = !isContinued && getDayOfMonth(bounds[1]!, zone) !== 1;
   const firsts = days.flatMap((ms, index) => {
     const isFirst = getDayOfMonth(ms, zone) === 1;
-    return isFirst || (index === 0 && !isContinued) ? [{ ms, index }] : [];
+    return isFirst || (index === 0 && namesCurrentMonth) ? [{ ms, index }] : [];
   });
   return (
     <div className={classes.months} aria-hidden>
