@@ -1,6 +1,6 @@
 import { LEASE_MS } from '@tocsin/state/due-queue/due-queue';
 import type { Instance } from '@tocsin/state/instance/instance-registry';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { DELIVERED } from '../delivery/testing/delivery-fixture';
 import { decideTurn } from './failover';
 import { toPeer } from './peers';
@@ -40,5 +40,10 @@ describe('a notifier beside one of version 0.5.0', () => {
 
     await clock.advance(60_000);
     expect(cluster.story()).toEqual(['new delivers at 0', 'new delivers at 2']);
+
+    await clock.advance(10 * 60_000);
+    const dueTimes = vi.spyOn(deliveryQueue, 'dueTimes');
+    await clock.advance(10_000);
+    expect(dueTimes, 'the watch ends after the deadline').not.toHaveBeenCalled();
   });
 });

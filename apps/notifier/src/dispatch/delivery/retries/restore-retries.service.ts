@@ -6,9 +6,14 @@ import { IGNORE_FAILURES, PeriodicTask } from '@tocsin/common/time/periodic-task
 import type { Arm, Claim } from '@tocsin/state/due-queue/due-queue';
 import { DeliveryQueue } from '../../../storage/notifications/due-queues';
 import { NotificationLog } from '../../../storage/notifications/notification-log';
+import type { DeferredEmail } from '../../../storage/notifications/notification-record';
+import { ActiveDispatch } from '../../active-dispatch';
 import { Peers } from '../../failover/peers';
 
 const INTERVAL_MS = 2_000;
+
+/** A retry needs its queue entry once more after its deadline, to warn of the recipients that are left. */
+const AFTER_DEADLINE_MS = 60_000;
 
 /** The maximum number of groups in one storage command. */
 const MAX_BATCH = 256;
@@ -19,51 +24,57 @@ const MAX_BATCH = 256;
  */
 @Injectable()
 export class RestoreRetriesService {
-  /** A group stays here until its retries have ended, which is at their deadline at the latest. */
-  private readonly groupIdsByIntegration = new Map<string, Set<string>>();
-  private readonly rounds: PeriodicTask;
+  /** For each integration, until when each group is watched, epoch ms. */
+  private readonly watchedByIntegration = new Map<string, Map<string, number>>();
+  private rounds: PeriodicTask | null = null;
 
   constructor(
+    private readonly active: ActiveDispatch,
     private readonly peers: Peers,
     private readonly records: NotificationLog,
     private readonly queue: DeliveryQueue,
-    clock: Clock,
-  ) {
+    private readonly clock: Clock,
+  ) {}
+
+  /**
+   * Watches a stored retry until after its deadline, even if it seems to have ended, because outage mode hides it. Does
+   * nothing unless another notifier runs 0.5.0.
+   */
+  watch({ partition, id }: Claim, { notification }: DeferredEmail): void {
+    const { peers, clock } = this;
+    if (!peers.list().some(({ isLegacy }) => isLegacy)) return;
+    const untilMsByGroup = getOrAdd(this.watchedByIntegration, partition, () => new Map<string, number>());
+    untilMsByGroup.set(id, notification.deadlineMs + AFTER_DEADLINE_MS);
+    if (this.rounds !== null) return;
     const round = () => this.restoreAll();
     this.rounds = new PeriodicTask({ clock, delayMs: () => INTERVAL_MS, round, report: IGNORE_FAILURES });
+    this.rounds.start();
   }
 
-  /** Watches a retry that has been stored. Does nothing unless another notifier runs 0.5.0. */
-  watch({ partition, id }: Claim): void {
-    if (!this.peers.list().some(({ isLegacy }) => isLegacy)) return;
-    const isFirst = this.groupIdsByIntegration.size === 0;
-    getOrAdd(this.groupIdsByIntegration, partition, () => new Set<string>()).add(id);
-    if (isFirst) this.rounds.start();
-  }
-
-  @OnStop('workers', 'email retries')
-  stop(): Promise<void> {
-    return this.rounds.stop();
+  @OnStop('queues', 'email retries')
+  async stop(): Promise<void> {
+    await this.rounds?.stop();
   }
 
   private async restoreAll(): Promise<void> {
-    for (const [integration, watched] of this.groupIdsByIntegration) {
-      for (const ids of chunk([...watched], MAX_BATCH)) await this.restore(integration, ids, watched);
+    const nowMs = this.clock.nowMs();
+    for (const [integration, untilMsByGroup] of this.watchedByIntegration) {
+      if (this.active.integrations.byKey(integration) === undefined) untilMsByGroup.clear();
+      for (const [id, untilMs] of untilMsByGroup) if (untilMs <= nowMs) untilMsByGroup.delete(id);
+      for (const ids of chunk([...untilMsByGroup.keys()], MAX_BATCH)) await this.restore(integration, ids);
     }
   }
 
-  /** Queues those of the groups' retries that have no queue entry, and stops watching those that have ended. */
-  private async restore(partition: string, ids: readonly string[], watched: Set<string>): Promise<void> {
+  /** Queues those of the groups' retries that have no queue entry. */
+  private async restore(partition: string, ids: readonly string[]): Promise<void> {
     const dueTimes = await this.queue.dueTimes(partition, ids);
     const unqueued = ids.filter((_, index) => dueTimes[index] === null);
     if (unqueued.length === 0) return;
     const { records } = await this.records.load(unqueued);
-    const arms: Arm[] = [];
-    for (const id of unqueued) {
+    const arms = unqueued.flatMap((id): Arm[] => {
       const deferred = records.get(id)?.byIntegration.get(partition)?.deferred;
-      if (deferred === undefined) watched.delete(id);
-      else arms.push({ partition, id, dueMs: deferred.retryAtMs, mode: 'keep' });
-    }
+      return deferred === undefined ? [] : [{ partition, id, dueMs: deferred.retryAtMs, mode: 'keep' }];
+    });
     if (arms.length > 0) await this.queue.arm(arms);
   }
 }
