@@ -78,6 +78,8 @@ export async function startSurroundings(started: Started): Promise<Surroundings>
     ['tocsin-1:6379', `127.0.0.1:${redis}`],
     [/tocsin-\d:26379/g, `127.0.0.1:${sentinel}`],
     ['redis-cli ', `redis-cli -e -p ${redis} -a PASSWORD `],
+    // Planned maintenance must be in the future.
+    [/(?<=(start|end)(=|: ))2030-/g, `${new Date().getUTCFullYear() + 2}-`],
     // Only so that the test need not wait for minutes.
     [/^tocsin (status|shadow report)$/gm, 'tocsin $1 || [ $? = 4 ]'],
     ['_interval: 15s', '_interval: 2s'],
@@ -103,7 +105,10 @@ function listFullDisks(): PastAlert[] {
   });
 }
 
-/** Returns the month that the guide reports on. */
+/**
+ * Returns the month that the guide reports on. The hours are in UTC. The reader is in Berlin, where daylight saving time
+ * must not move any of them into or out of the night.
+ */
 function listPagesOfMonth(): PastAlert[] {
   const pages = [
     { alertname: 'HighCpu', person: 'alice', daysAgo: 25, hour: 1, minutes: 2 },
@@ -112,11 +117,11 @@ function listPagesOfMonth(): PastAlert[] {
     { alertname: 'HighCpu', person: 'bob', daysAgo: 18, hour: 14, minutes: 5 },
     { alertname: 'HighCpu', person: 'bob', daysAgo: 16, hour: 5, minutes: 7 },
     { alertname: 'HighCpu', person: 'alice', daysAgo: 9, hour: 11, minutes: 9 },
-    { alertname: 'BackupFailed', person: 'alice', daysAgo: 8, hour: 6, minutes: 90, acknowledgedAfter: 38 },
+    { alertname: 'BackupFailed', person: 'alice', daysAgo: 8, hour: 5, minutes: 90, acknowledgedAfter: 38 },
     { alertname: 'BackupFailed', person: 'bob', daysAgo: 3, hour: 9, minutes: 60, acknowledgedAfter: 4 },
   ];
   return pages.map(({ alertname, person, daysAgo, hour, minutes, acknowledgedAfter }) => {
-    const startsAtMs = new Date(Date.now() - daysAgo * 86_400_000).setHours(hour, 0, 0, 0);
+    const startsAtMs = new Date(Date.now() - daysAgo * 86_400_000).setUTCHours(hour, 0, 0, 0);
     const times = { startsAtMs, pagedAtMs: startsAtMs + 30_000, endsAtMs: startsAtMs + minutes * 60_000 };
     const alert = { labels: { alertname }, person, ...times };
     if (acknowledgedAfter === undefined) return alert;
