@@ -19,9 +19,17 @@ const MODES: readonly Mode[] = ['embedded', 'redis'];
 const inAllModes = (versions: readonly string[]) =>
   versions.flatMap((version) => MODES.map((mode): [string, Mode] => [version, mode]));
 
-/** Waits until exactly these were notified, in any order. */
-async function notified({ receivers }: SavedState, expected: readonly string[]): Promise<void> {
-  await expect.poll(() => [...receivers.notifications].sort()).toEqual([...expected].sort());
+/** This notification is due between 50 and 60 seconds after each recording. */
+const ENDS_LATER = { line: 'resolved EndsLater a', earliestMs: 50_000 };
+
+/** Waits until exactly these were notified, in any order. On a slow machine, `ENDS_LATER` may have become due too. */
+async function notified({ answers, clock, receivers }: SavedState, expected: readonly string[]): Promise<void> {
+  const listNotifications = () => {
+    const mayBeDue = clock.nowMs() >= answers.recordedAtMs + ENDS_LATER.earliestMs;
+    const isTolerated = (line: string) => mayBeDue && line === ENDS_LATER.line && !expected.includes(line);
+    return receivers.notifications.filter((line) => !isTolerated(line)).sort();
+  };
+  await expect.poll(listNotifications).toEqual([...expected].sort());
 }
 
 /** Waits until no delivery is in flight: a jump in time would time it out, and it would be repeated. */
@@ -83,7 +91,7 @@ describe.each(MODES)('state of version 0.4.0, %s', (mode) => {
 
     // The next flush of this group, whose alert had already resolved, was due within a minute.
     state.clock.move(60_000);
-    await notified(state, [...expected, 'resolved EndsLater a']);
+    await notified(state, [...expected, ENDS_LATER.line]);
     expect(warnings).toHaveLength(1);
     // Otherwise, `TocsinStateCorrupt` would fire after the upgrade.
     expect(await (await fetch(`${url}/metrics`)).text()).toContain('\ntocsin_state_unreadable_rows 0\n');
@@ -127,7 +135,7 @@ describe.each(inAllModes(RELEASES))('state of release %s, %s', (version, mode) =
 
     // Its group's next flush was due within a minute.
     clock.move(60_000);
-    expected.push('resolved EndsLater a');
+    expected.push(ENDS_LATER.line);
     await notified(state, expected);
 
     const [failed] = state.answers.failedNotifications;

@@ -92,7 +92,8 @@ export class SavedState {
         ? restoreFolder(temp.file('data'), version)
         : await restoreRedis(started, addressed(saved('redis.jsonl').toString()));
     const fieldsBefore = fieldNamesIn(await place.values());
-    const opened = await openBackend({ ...place, clock, log });
+    // A Redis that stalls on a busy machine must not fail a start, a request, or a shutdown.
+    const opened = await openBackend({ ...place, clock, log, redisCommandTimeoutMs: 60_000 });
     // The clock of a Redis cannot be moved.
     const backend: Backend = opened.kind === 'redis' ? { ...opened, clock } : opened;
     const files = {

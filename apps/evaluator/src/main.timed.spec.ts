@@ -220,7 +220,7 @@ describe('startEvaluator', () => {
     );
     api.failure = null;
     api.apply('shop', 'a', spec('old'));
-    await (await start({ kubernetes })).stop();
+    await (await start({ kubernetes: { ...kubernetes, startLimitMs: 60_000 } })).stop();
     api.failure = 503;
     api.apply('shop', 'a', spec('new'));
     const { url } = await start({ kubernetes });
@@ -297,9 +297,8 @@ describe('startEvaluator', () => {
     await writeRules(down());
     const first = await start({ notifier: failing });
     await expect.poll(() => attempts).toBeGreaterThan(2);
-    const stoppedAtMs = performance.now();
+    // The notifier never recovers, so a shutdown that waited for it would reach its time limit and throw.
     await first.stop();
-    expect(performance.now() - stoppedAtMs).toBeLessThan(5_000);
     expect(received).toEqual([]);
     await start();
     await expect.poll(() => sentOf('Down')).toEqual(['firing']);

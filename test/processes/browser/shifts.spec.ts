@@ -87,6 +87,6 @@ describe('the On call screen', () => {
     await page.getByRole('button', { name: 'Add override' }).click();
     await page.getByLabel('Who is on call').selectOption('dave');
     await page.getByRole('dialog').getByRole('button', { name: 'Add override' }).click();
-    await expect.poll(listOverrides, { timeout: 10_000 }).toContain('dave for null by alice');
+    await expect.poll(listOverrides).toContain('dave for null by alice');
   });
 });

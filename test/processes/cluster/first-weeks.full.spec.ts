@@ -24,6 +24,9 @@ const EVALUATORS = ['evaluator1', 'evaluator2'] as const;
 const PROMETHEUS =
   'prometheus --config.file=old-prometheus.yml --storage.tsdb.path=tsdb --rules.alert.resend-delay=15s';
 
+/** However long Redis takes to restart, no server may enter outage mode, in which notifications can be duplicated. */
+const OUTAGE_GRACE = '--redis.outage-grace=3m';
+
 const RULES = `
 groups:
   - name: team
@@ -264,7 +267,7 @@ remote_write:
     await terminal.runUntil(`promtool query instant ${this.url('prometheus')} 'absent(ALERTS_FOR_STATE)'`, /=> 1/);
     for (const name of EVALUATORS) {
       const flags = `--config.file=prometheus.yml ${datasource} --access.file=access.yml --storage.path=${name}`;
-      await this.serve(name, `REDIS_URL=${this.redisUrl} tocsin evaluator ${flags}`);
+      await this.serve(name, `REDIS_URL=${this.redisUrl} tocsin evaluator ${flags} ${OUTAGE_GRACE}`);
     }
     const evaluatorUrls = EVALUATORS.map((name) => `--evaluator.url=${this.url(name)}`).join(' ');
     this.removeEvaluatorUrls();
@@ -561,7 +564,8 @@ global:
 
   private async startNotifier(name: Notifier): Promise<void> {
     const variables = `REDIS_URL=${this.redisUrl} HTTP_PROXY=${this.proxies[name].url}`;
-    await this.serve(name, `${variables} tocsin notifier ${this.notifierFlags.join(' ')} --storage.path=${name}`);
+    const flags = [...this.notifierFlags, OUTAGE_GRACE, `--storage.path=${name}`];
+    await this.serve(name, `${variables} tocsin notifier ${flags.join(' ')}`);
   }
 
   /** Starts a server in place of the one that has its address. */

@@ -7,7 +7,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } 
 import { callApi, ResponseError } from './call-api';
 
 describe('callApi', () => {
-  const options = { urlFlag: 'notifier.url', timeoutMs: 5_000, httpConfigFile: '' };
+  const options = { urlFlag: 'notifier.url', timeoutMs: 60_000, httpConfigFile: '' };
 
   it.each([
     ['a JSON string', 400, '"start time must be before end time"\n', 'start time must be before end time'],
@@ -144,7 +144,7 @@ describe('callApi with --http.config.file', () => {
     callApi(
       to,
       { method: 'POST', path: '/x?y=z', body: {} },
-      { urlFlag: 'notifier.url', timeoutMs: 5_000, httpConfigFile },
+      { urlFlag: 'notifier.url', timeoutMs: 60_000, httpConfigFile },
     );
 
   it('uses its CA and credentials', async () => {

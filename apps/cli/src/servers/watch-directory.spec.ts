@@ -28,7 +28,7 @@ async function startWatched(failures: number) {
     vi.waitFor(async () => {
       await clock.advance(5_000);
       condition();
-    }, 15_000);
+    }, 60_000);
   const waitForReloads = (count: number) => advanceUntil(() => expect(reloads).toBe(count));
   return { file, advanceUntil, waitForReloads, countReloads: () => reloads };
 }

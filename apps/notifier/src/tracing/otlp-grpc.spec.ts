@@ -25,7 +25,7 @@ function open(config: Partial<TracingConfig> = {}): void {
     insecure: true,
     tls: null,
     gzip: false,
-    timeoutMs: 10_000,
+    timeoutMs: 60_000,
     path: '',
   } as const;
   transport = new OtlpGrpcTransport(

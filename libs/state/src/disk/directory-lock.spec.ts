@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { STORAGE_IN_USE } from '@tocsin/common/errors/disk.errors';
 import { type ChildProgram, useProgram } from '@tocsin/common/testing/child-program';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { lockDirectory, makeDirectory } from './directory-lock';
 
 const start = useProgram(`
@@ -44,9 +44,10 @@ describe('lockDirectory', () => {
   it('takes over immediately from a holder that was killed', async () => {
     const holder = await startHolder();
     await holder.kill();
-    const startedMs = Date.now();
+    // Time stands still, so waiting for the old lock to expire would never end.
+    vi.useFakeTimers({ toFake: ['Date', 'setTimeout'] });
+    onTestFinished(() => void vi.useRealTimers());
     const lock = await lockDirectory(folder);
-    expect(Date.now() - startedMs).toBeLessThan(5_000);
     await lock.release();
     expect(readdirSync(join(folder, 'lock')).filter((name) => name.endsWith('.sock'))).toEqual([]);
   });

@@ -49,6 +49,8 @@ export interface BackendOptions {
   readonly redisTls?: RedisTlsSettings;
   /** Credentials in addition to those in the URL. */
   readonly redisCredentials?: RedisCredentials;
+  /** How long a Redis command may take. Defaults to five seconds. */
+  readonly redisCommandTimeoutMs?: number;
   /** The directory of the embedded store. */
   readonly storagePath: string;
   readonly clock: Clock;
@@ -82,6 +84,7 @@ export async function openBackend(options: BackendOptions): Promise<Backend> {
     prefix: redisPrefix,
     tls,
     credentials: options.redisCredentials,
+    commandTimeoutMs: options.redisCommandTimeoutMs,
     log,
   });
   const permissions = new RedisPermissions({ redis, prefix: redisPrefix, clock, log });

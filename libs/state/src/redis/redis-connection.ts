@@ -18,7 +18,7 @@ export interface RedisConnectionOptions extends RedisEndpoint {
    * After this time without a response, a command fails and the connection is opened again, ms: Redis may hang, or
    * another server may have replaced it. Default 5 000.
    */
-  commandTimeoutMs?: number;
+  commandTimeoutMs?: number | undefined;
   log: Log;
 }
 

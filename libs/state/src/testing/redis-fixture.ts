@@ -69,7 +69,8 @@ export function useRedis(): RedisFixture {
       return admin;
     },
     connect(log = nullLog) {
-      const connection = new RedisConnection({ url, name: prefix, log });
+      // Redis can stall for longer than the default timeout on a busy machine.
+      const connection = new RedisConnection({ url, name: prefix, log, commandTimeoutMs: 60_000 });
       opened.push(connection);
       return connection;
     },

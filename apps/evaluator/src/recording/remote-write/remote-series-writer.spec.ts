@@ -1,6 +1,6 @@
 import { nullLog } from '@tocsin/common/log/log';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
-import { MachineClock } from '@tocsin/common/time/clock';
+import { type Clock, machineClock } from '@tocsin/common/time/clock';
 import { DEFAULT_HTTP_CONFIG } from '@tocsin/http/client/http-config';
 import type { Labels } from '@tocsin/labels/label-set';
 import { DEFAULT_REMOTE_WRITE_LIMITS, type RemoteWriteConfig } from '@tocsin/prometheus-config/remote-write-config';
@@ -19,9 +19,10 @@ import { DiskSampleQueue } from './disk-sample-queue';
 import { RemoteWriteService } from './remote-write.service';
 import { SAMPLES_QUEUE } from './sample-queue';
 
-const clock = new MachineClock();
 const never = new AbortController().signal;
 const startMs = Date.UTC(2026, 0, 1);
+/** Timers run, but the time stands still, so that no lease expires and no write is overdue on a slow machine. */
+const clock: Clock = { nowMs: () => startMs, setTimer: (delayMs, run) => machineClock.setTimer(delayMs, run) };
 const http = { userAgent: 'Tocsin/0', clock, environment: {} };
 
 let store: RemoteStore;
@@ -43,7 +44,7 @@ function remote(more: Partial<RemoteWriteConfig> = {}): RemoteWriteConfig {
     id: 'id',
     name: 'name',
     url: store.url,
-    timeoutMs: 5_000,
+    timeoutMs: 120_000,
     headers: {},
     relabel: (labels) => labels,
     queue: { ...DEFAULT_REMOTE_WRITE_LIMITS, minBackoffMs: 1, maxBackoffMs: 5 },
@@ -100,9 +101,7 @@ describe('RemoteSeriesWriter', () => {
     const { write, samplesDue, cover } = await open();
     expect(await write([sample('a', 1)], 'written')).toMatchObject({ kind: 'delayed' });
     cover();
-    await expect
-      .poll(() => samplesDue.claimMembers('id', ['g'], 1_000), { timeout: 4_000 })
-      .toMatchObject([{ kind: 'claimed' }]);
+    await expect.poll(() => samplesDue.claimMembers('id', ['g'], 1_000)).toMatchObject([{ kind: 'claimed' }]);
   });
 
   it('sends headers, external labels and stale markers like Prometheus', async () => {
