@@ -40,7 +40,13 @@ const ADDED_FIELDS: ReadonlySet<string> = new Set([
 ]);
 
 /** Names of optional fields that all versions write, and that the recorded states happen to lack. */
-const RARE_FIELDS: ReadonlySet<string> = new Set(['muted', 'returnsAtMs', 'suppression']);
+const RARE_FIELDS: ReadonlySet<string> = new Set([
+  'muted',
+  'returnsAtMs',
+  'suppression',
+  // The timeline records it if Redis stalls during a test.
+  'redis',
+]);
 
 /** The paths of the files that a state was recorded with. */
 interface ConfigFiles {
