@@ -12,7 +12,7 @@ alertmanager:
     version: v0.35.1
     # Tocsin needs more memory than Alertmanager. This is enough for thousands of alerts: docs/sizing.md.
     resources:
-      requests: { cpu: 50m, memory: 192Mi }
+      requests: { cpu: 50m, memory: 256Mi }
       limits: { memory: 1Gi }
     # More than one replica requires Redis. The on-call file and the extensions file come from a Secret, which is named
     # `tocsin` in this example.

@@ -79,7 +79,7 @@ notifier:
     # Defaults to the cluster's default storage class.
     className: ''
   resources:
-    requests: { cpu: 50m, memory: 192Mi }
+    requests: { cpu: 50m, memory: 256Mi }
     limits: { memory: 1Gi }
   podAnnotations: {}
   podLabels: {}
