@@ -36,5 +36,11 @@ describe('Secret', () => {
     ['http://host/a?b=c&apiKey=s3cret&access_token=x#d', 'http://host/a?b=c&apiKey=xxxxx&access_token=xxxxx#d'],
     ['https://host/a?se=2026-12-21&sig=s3cret', 'https://host/a?se=2026-12-21&sig=xxxxx'],
     ['http://me@host:9090', 'http://me@host:9090'],
+    [
+      '"Get \\"http://a/?b=1\\u0026token=abc\\u0026key=d\\": EOF"',
+      '"Get \\"http://a/?b=1\\u0026token=xxxxx\\u0026key=xxxxx\\": EOF"',
+    ],
+    ['http://a/scrape?target=redis%3A%2F%2Fme%3Apw%40db', 'http://a/scrape?target=xxxxx'],
+    ['http://a/probe?target=http%3A%2F%2Fb%3A80%3Fc%3Dd', 'http://a/probe?target=http%3A%2F%2Fb%3A80%3Fc%3Dd'],
   ])('shows %s as %s', (text, shown) => expect(hideUrlSecrets(text)).toBe(shown));
 });

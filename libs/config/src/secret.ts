@@ -1,4 +1,5 @@
 import type { TextMap } from '@tocsin/go/maps';
+import { tryDecodeUriComponent } from '@tocsin/go/net/url';
 
 /** The text that is shown in place of a secret, as in Alertmanager. */
 export const HIDDEN = '<secret>';
@@ -36,11 +37,27 @@ export class Secret {
 /** Matches names of URL parameters and labels that suggest a secret. Users choose these names, so this is a guess. */
 const SECRET_NAME = /(?:password|passphrase|secrets?|token|credentials|key|auth|authorization|cookie|sig|signature)$/i;
 const PASSWORD = /(:\/\/[^\s/@:"']*):[^\s/"']*@/g;
-const PARAMETER = /([?&][\w.-]*)=[^\s&#"',?]+/g;
+/** In JSON, Go writes `&` as `\u0026`. A backslash ends the value, so that the escape that it begins stays intact. */
+const PARAMETER = /((?:[?&]|\\u0026)[\w.-]*)=([^\s&#"',?\\]+)/g;
 
-/** Hides passwords and secret parameters of all URLs in a text. Source: Go `URL.Redacted` for passwords. */
+/**
+ * Hides passwords and secret parameters of all URLs in a text. If the text is JSON, it stays valid. Source: Go
+ * `URL.Redacted` for passwords.
+ */
 export function hideUrlSecrets(text: string): string {
-  const hide = (parameter: string, name: string): string => (isSecretName(name) ? `${name}=xxxxx` : parameter);
+  return hideParameters(text, (name, value) => isSecretName(name) || isEncodedSecretUrl(value));
+}
+
+/** Returns whether a parameter's value is itself a URL with secrets, such as the `target` of a multi-target exporter. */
+function isEncodedSecretUrl(value: string): boolean {
+  const decoded = tryDecodeUriComponent(value);
+  return decoded !== value && hideParameters(decoded, isSecretName) !== decoded;
+}
+
+/** Hides all passwords, and the parameters that `isSecret` selects. */
+function hideParameters(text: string, isSecret: (name: string, value: string) => boolean): string {
+  const hide = (parameter: string, name: string, value: string) =>
+    isSecret(name, value) ? `${name}=xxxxx` : parameter;
   return text.replace(PASSWORD, '$1:xxxxx@').replace(PARAMETER, hide);
 }
 

@@ -55,6 +55,18 @@ describe('callApi', () => {
     }
   });
 
+  it('hides its token if the server echoes it', async () => {
+    const server = createServer(({ headers }, response) => response.writeHead(400).end(headers.authorization));
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const token = { value: 't0ken-t0ken', source: 'TOCSIN_TOKEN' };
+    try {
+      await expect(callApi(url, { path: '/x' }, { ...options, token })).rejects.toThrow(/400: Bearer <redacted>$/);
+    } finally {
+      server.close();
+    }
+  });
+
   it('uses path, user and password of the URL', async () => {
     const requests: unknown[] = [];
     const server = createServer(({ url, headers }, response) => {

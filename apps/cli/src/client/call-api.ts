@@ -3,6 +3,7 @@ import type { Readable } from 'node:stream';
 import { extractErrorMessage, parseJson } from '@tocsin/common/json';
 import { describeError } from '@tocsin/common/log/log';
 import { machineClock } from '@tocsin/common/time/clock';
+import { hideUrlSecrets } from '@tocsin/config/secret';
 import type { HttpClient, HttpClientOptions } from '@tocsin/http/client/http-client';
 import { DEFAULT_HTTP_CONFIG, type HttpConfig, NO_PROXY_CONFIG } from '@tocsin/http/client/http-config';
 import { getUrlBasicCredentials } from '@tocsin/http/client/http-credentials';
@@ -72,7 +73,7 @@ export async function callNotifier<Response>(flags: FlagValues, call: CliRequest
   const { expectedField } = call;
   const isExpected =
     expectedField === undefined ? response !== undefined : Object.hasOwn(response ?? {}, expectedField);
-  if (!isExpected) throw new UsageError(`${flags.text('notifier.url')} is not a Tocsin notifier`);
+  if (!isExpected) throw new UsageError(`${hideUrlSecrets(flags.text('notifier.url'))} is not a Tocsin notifier`);
   return response as Response;
 }
 
@@ -86,7 +87,7 @@ export async function callEvaluator<Data>(flags: FlagValues, call: CliRequest): 
     | null
     | undefined;
   if (response?.status !== 'success' || response.data === undefined) {
-    throw new UsageError(`${flags.text('evaluator.url')} is not a Tocsin evaluator`);
+    throw new UsageError(`${hideUrlSecrets(flags.text('evaluator.url'))} is not a Tocsin evaluator`);
   }
   return response.data;
 }
@@ -112,7 +113,7 @@ export class ResponseError extends UsageError {
 /** Sends a request and returns the response body. Throws a `UsageError` with the server's message unless it is 2xx. */
 export async function callApi(baseUrl: string, call: CliRequest, options: CallOptions): Promise<string> {
   const connection = await connect(baseUrl, call.path, options);
-  const { client, url, headers } = connection;
+  const { client, url, headers, secrets } = connection;
   const hasBody = call.body !== undefined;
   const response = await client.request(call.method ?? 'GET', url.href, {
     headers: { ...headers, ...call.headers, ...(hasBody && { 'content-type': 'application/json' }) },
@@ -120,6 +121,7 @@ export async function callApi(baseUrl: string, call: CliRequest, options: CallOp
     timeoutMs: options.timeoutMs,
     maxBodyBytes: MAX_RESPONSE_BYTES,
     baseUrl,
+    secrets,
   });
   await client.close();
   if (response.kind === 'response' && isSuccess(response.status) && !isHtml(response)) return response.body;
@@ -137,10 +139,12 @@ export async function downloadFromServer<Result>(
   read: (body: Readable) => Promise<Result>,
 ): Promise<Result> {
   const options = toCallOptions(flags, urlFlag);
-  const connection = await connect(flags.text(urlFlag), call.path, options);
-  const { client, url, headers } = connection;
+  const baseUrl = flags.text(urlFlag);
+  const connection = await connect(baseUrl, call.path, options);
+  const { client, url, headers, secrets } = connection;
   try {
-    const response = await client.stream(call.method ?? 'GET', url.href, { headers, timeoutMs: options.timeoutMs });
+    const request = { headers, timeoutMs: options.timeoutMs, baseUrl, secrets };
+    const response = await client.stream(call.method ?? 'GET', url.href, request);
     if (response.kind !== 'stream') throw toUsageError(response, connection, options);
     return await read(response.body).finally(() => response.body.destroy());
   } finally {
@@ -162,6 +166,8 @@ interface Connection {
   readonly client: HttpClient;
   readonly url: URL;
   readonly headers: Record<string, string>;
+  /** What to redact if the server echoes it, besides the credentials in the URL and the `http_config`. */
+  readonly secrets: readonly string[];
   /** Where the user has given the credentials, such as `the token in TOCSIN_TOKEN`. Null if there are none. */
   readonly credentials: string | null;
 }
@@ -171,7 +177,8 @@ async function connect(baseUrl: string, path: string, options: CallOptions): Pro
   const { httpConfigFile, token, urlFlag } = options;
   const { url, headers } = toTarget(baseUrl, path, httpConfigFile);
   const config = await loadClientConfig(httpConfigFile);
-  const connection = { client: await createClient(config, httpConfigFile), url, headers };
+  const secrets = token ? [token.value] : [];
+  const connection = { client: await createClient(config, httpConfigFile), url, headers, secrets };
   if ('authorization' in headers) return { ...connection, credentials: `the user and password in --${urlFlag}` };
   if (config.basicAuth ?? config.authorization ?? config.oauth2) {
     return { ...connection, credentials: `--http.config.file ${httpConfigFile}` };
@@ -252,7 +259,7 @@ function withoutCredentials(text: string): { url: URL; headers: Record<string, s
     throw new UsageError('the password in the URL contains /, ?, or #; percent-encode it or use --http.config.file');
   }
   if (!/^https?:\/\//.test(text) || !URL.canParse(text)) {
-    throw new UsageError(`expected a URL such as http://localhost:9093, got '${text}'`);
+    throw new UsageError(`expected a URL such as http://localhost:9093, got '${hideUrlSecrets(text)}'`);
   }
   const url = new URL(text);
   const basic = getUrlBasicCredentials(url);

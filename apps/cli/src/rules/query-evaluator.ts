@@ -1,8 +1,10 @@
 import type { Rule, RuleEvaluation, RuleEvaluations, RuleGroup, Rules, TriedRule } from '@tocsin/api/rules';
 import { formatCount, joinShown } from '@tocsin/common/format-count';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
+import { hideUrlSecrets } from '@tocsin/config/secret';
 import { formatSeries } from '@tocsin/evaluator/formatting';
 import type { TextMap, ValueMap } from '@tocsin/go/maps';
+import { encodePathSegment } from '@tocsin/http/server/path-segment';
 import { formatLabelSet } from '@tocsin/labels/label-set';
 import { callEvaluator } from '../client/call-api';
 import { type RunCommand, UsageError } from '../command-line/command';
@@ -30,7 +32,7 @@ export const listRules: RunCommand = async (flags, names, console) => {
 export const listEvaluations: RunCommand = async (flags, names, console) => {
   const evaluated: EvaluatedRule[] = [];
   for (const { group, rule } of await loadRules(flags, names)) {
-    const path = `/api/tocsin/v1/rules/${group.id}/${rule.id}/evaluations`;
+    const path = `/api/tocsin/v1/rules/${encodePathSegment(group.id)}/${encodePathSegment(rule.id)}/evaluations`;
     const { evaluations } = await callEvaluator<RuleEvaluations>(flags, { path });
     evaluated.push({ group, rule, evaluations });
   }
@@ -38,13 +40,21 @@ export const listEvaluations: RunCommand = async (flags, names, console) => {
   return 0;
 };
 
+/** Hides the secrets in URLs that Prometheus or vmalert reports. */
+function hideRuleSecrets({ group, rule }: ListedRule): ListedRule {
+  return {
+    group: { ...group, file: hideUrlSecrets(group.file) },
+    rule: rule.lastError ? { ...rule, lastError: hideUrlSecrets(rule.lastError) } : rule,
+  };
+}
+
 /** Loads the rules with these names, or all rules if there are no names. Throws a `UsageError` for an unknown name. */
 async function loadRules(flags: FlagValues, names: readonly string[]): Promise<ListedRule[]> {
   const query = new URLSearchParams({ exclude_alerts: 'true' });
   for (const name of names) query.append('rule_name[]', name);
   const path = `/api/v1/rules?${query}`;
   const { groups } = await callEvaluator<Rules>(flags, { path });
-  const all = groups.flatMap(({ rules, ...group }) => rules.map((rule) => ({ group, rule })));
+  const all = groups.flatMap(({ rules, ...group }) => rules.map((rule) => hideRuleSecrets({ group, rule })));
   // Older versions of Prometheus and vmalert ignore `rule_name[]`.
   const listed = all.filter(({ rule }) => names.length === 0 || names.includes(rule.name));
   const missing = names.find((name) => !listed.some(({ rule }) => rule.name === name));

@@ -8,6 +8,7 @@ import { describeError } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { DAY_MS, HOUR_MS } from '@tocsin/common/time/units';
+import { encodeLabelName } from '@tocsin/http/server/path-segment';
 import { type Labels, readAlertName } from '@tocsin/labels/label-set';
 import { parseCondition, restrictToSeries, findAlertSeries } from '@tocsin/promql/condition';
 import { printExpression } from '@tocsin/promql/print-expression';
@@ -172,7 +173,7 @@ export class DatasourceClient {
   private async listLabelValues(label: string, selector: string | undefined, endMs: number): Promise<string[]> {
     const range = { start: `${(endMs - DAY_MS) / 1_000}`, end: `${endMs / 1_000}` };
     const params = { ...range, ...(selector !== undefined && { 'match[]': selector }) };
-    const path = `label/${encodeURIComponent(label)}/values`;
+    const path = `label/${encodeLabelName(label)}/values`;
     return (await this.ask<string[] | null>(path, params, EVALUATOR_TIMEOUT_MS)) ?? [];
   }
 

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { machineClock } from '@tocsin/common/time/clock';
+import { HttpPeer } from '@tocsin/http/testing/http-peer';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { EvaluatorClient } from './evaluator.client';
 
@@ -40,6 +41,28 @@ describe('EvaluatorClient', () => {
   it('reports the failure if no evaluator responds', async () => {
     expect(await openClient(STOPPED, `${STOPPED}/a`).get('a')).toMatchObject({ kind: 'failed' });
   });
+
+  const failure = 'Get "http://db/?token=t0p-secret": EOF';
+  const rule = { type: 'recording', name: 'a', query: 'up', health: 'err', lastError: failure };
+  const groups = [{ name: 'a', file: 'http://me:t0p-secret@rules/a.yml', interval: 60, rules: [rule] }];
+  it.each(['api/v1/targets?state=active', 'api/v1/rules', 'api/v1/query?query=up', 'api/tocsin/v1/rules/health'])(
+    'hides the secrets that Prometheus reports for %s',
+    async (path) => {
+      const bodiesByPath: Record<string, object> = {
+        '/api/v1/targets': { data: { activeTargets: [{ health: 'down', lastError: failure }] } },
+        '/api/v1/rules': { data: { groups } },
+        '/api/v1/query': { data: { resultType: 'vector', result: [] }, warnings: [failure] },
+      };
+      const prometheus = await HttpPeer.start(({ target }, response) => {
+        const body = bodiesByPath[target.split('?', 1)[0]!];
+        response.writeHead(body ? 200 : 404).end(body && JSON.stringify({ status: 'success', ...body }));
+      });
+      onTestFinished(() => prometheus.stop());
+      const response = JSON.stringify(await openClient(prometheus.origin()).get(path));
+      expect(response).toContain('token=xxxxx');
+      expect(response).not.toContain('t0p-secret');
+    },
+  );
 
   it('hides the configured part of a URL in errors, but not the query', async () => {
     const client = openClient(`${(await startEvaluator(422)).url}/secret-prefix`);

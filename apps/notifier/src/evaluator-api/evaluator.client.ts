@@ -1,7 +1,9 @@
 import { Injectable } from '@nestjs/common';
 import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
+import { runInSlices } from '@tocsin/common/time/slices';
 import { HttpClient, HttpClientOptions } from '@tocsin/http/client/http-client';
 import { DEFAULT_HTTP_CONFIG, type HttpConfig } from '@tocsin/http/client/http-config';
+import { hideTargetSecrets, hideWarningSecrets } from '@tocsin/http/client/reported-secrets';
 import { RemoteEvaluatorClient } from './remote-evaluator.client';
 import { type Evaluator, EVALUATOR_TIMEOUT_MS, type EvaluatorResponse, readResponseData } from './rule-lookup';
 
@@ -104,7 +106,9 @@ export class EvaluatorClient {
         isRejected: true,
       };
     }
-    return { kind: 'response', status: result.status, body: result.body };
+    const isTargets = path.split('?', 1)[0] === 'api/v1/targets';
+    const body = isTargets ? await runInSlices(hideTargetSecrets(result.body)) : hideWarningSecrets(result.body);
+    return { kind: 'response', status: result.status, body };
   }
 }
 

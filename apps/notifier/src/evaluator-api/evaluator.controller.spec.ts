@@ -17,18 +17,18 @@ describe('EvaluatorController', () => {
       {} as DatasourceClient,
     );
     const requestTo = (url: string) => ({ url }) as FastifyRequest;
-    await expect(controller.evaluations('a/b', '..c')).rejects.toThrow('unavailable');
+    await expect(controller.evaluations('a:b', '..c')).rejects.toThrow('unavailable');
     const query = requestTo('/x/api/tocsin/v1/metrics/query/?query=up');
     await expect(controller.query(query)).rejects.toThrow();
     await expect(controller.labelValues('a?b', requestTo('/x/values?limit=1'))).rejects.toThrow('unavailable');
     expect(paths).toEqual([
-      'api/tocsin/v1/rules/a%2Fb/..c/evaluations',
+      'api/tocsin/v1/rules/a%3Ab/..c/evaluations',
       'api/v1/query?query=up',
-      'api/v1/label/a%3Fb/values?limit=1',
+      'api/v1/label/U__a_3f_b/values?limit=1',
     ]);
 
     expect(() => controller.evaluations('..', 'x')).toThrow('not-found');
     expect(() => controller.evaluations('x', '.')).toThrow('not-found');
-    expect(() => controller.labelValues('..', requestTo('/'))).toThrow('not-found');
+    expect(() => controller.evaluations('../status/config?', 'x')).toThrow('not-found');
   });
 });

@@ -3,8 +3,9 @@ import type { LastPush } from '@tocsin/api/pushes';
 import { Requires } from '@tocsin/http/server/access/access.decorator';
 import { getRequestPath } from '@tocsin/http/server/error.filter';
 import { HttpReply } from '@tocsin/http/server/http-reply';
-import { encodePathSegment, ProblemError } from '@tocsin/http/server/http.errors';
+import { ProblemError } from '@tocsin/http/server/http.errors';
 import { Operation } from '@tocsin/http/server/operation.decorator';
+import { encodeLabelName, encodePathSegment } from '@tocsin/http/server/path-segment';
 import type { FastifyRequest } from 'fastify';
 import { DatasourceClient } from './datasource.client';
 import { EvaluatorClient } from './evaluator.client';
@@ -157,7 +158,7 @@ export class EvaluatorController {
   @Requires('viewer')
   @ForwardedOperation('label/{name}/values', { id: 'listLabelValues', response: STRINGS, query: SERIES_QUERY })
   labelValues(@Param('name') name: string, @Req() request: FastifyRequest): Promise<HttpReply> {
-    return this.forwardQuery(`label/${encodePathSegment(name)}/values`, request);
+    return this.forwardQuery(`label/${encodeLabelName(name)}/values`, request);
   }
 
   /** Forwards a request, with its query string, to `path` in the evaluator's Prometheus API. */

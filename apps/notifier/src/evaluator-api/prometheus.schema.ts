@@ -1,6 +1,7 @@
 // What Tocsin reads from the APIs of Prometheus and vmalert. Both leave out empty fields, and each leaves out others.
 import { any } from '@tocsin/config/decode';
 import { decodeYaml } from '@tocsin/config/decode-yaml';
+import { hideUrlSecrets } from '@tocsin/config/secret';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { RelabelConfig } from '@tocsin/labels/relabel/relabel';
 import { relabelConfigs } from '@tocsin/labels/relabel/relabel.schema';
@@ -12,6 +13,8 @@ export type Schema<Data> = z.ZodType<Data>;
 const labels = z.record(z.string(), z.string()).catch({});
 const time = z.iso.datetime({ offset: true }).catch('0001-01-01T00:00:00Z');
 const seconds = z.number().default(0);
+/** A text that may contain a URL with the server's secrets. */
+const redactedText = z.string().transform(hideUrlSecrets);
 
 /** Go encodes an empty list as null. */
 function listOf<Item>(item: z.ZodType<Item>) {
@@ -38,7 +41,7 @@ const rule = z.object({
   annotations: labels,
   health: z.string(),
   state: z.enum(['firing', 'pending', 'inactive', 'unknown']).catch('inactive'),
-  lastError: z.string().default(''),
+  lastError: redactedText.default(''),
   evaluationTime: seconds,
   lastEvaluation: time,
   duration: seconds,
@@ -51,7 +54,7 @@ const rule = z.object({
 
 const group = z.object({
   name: z.string(),
-  file: z.string(),
+  file: redactedText,
   interval: z.number(),
   limit: z.number().default(0),
   evaluationTime: seconds,
@@ -62,7 +65,7 @@ const group = z.object({
 const target = z.object({
   labels,
   health: z.string(),
-  lastError: z.string().default(''),
+  lastError: redactedText.default(''),
   lastScrape: time,
 });
 

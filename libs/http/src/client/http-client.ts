@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { Clock } from '@tocsin/common/time/clock';
+import { hideUrlSecrets } from '@tocsin/config/secret';
 import type { TextMap } from '@tocsin/go/maps';
 import type { Client, Dispatcher } from 'undici';
 import { ConnectionPools } from './connection-pools';
@@ -207,7 +208,8 @@ export class HttpClient {
       const toProxies = urls.flatMap((sentTo) => listProxySecrets(config.proxy, sentTo, options.environment));
       const configuredUrl = URL.parse(request.baseUrl ?? '') ?? url;
       const own = [...listSecretsSentTo(configuredUrl), ...toProxies, ...secrets, ...(request.secrets ?? [])];
-      return redactWords(redact(message, own), urls.slice(1).flatMap(listSentUrlParts));
+      // The server's error may also quote a URL of its own, such as that of its upstream.
+      return hideUrlSecrets(redactWords(redact(message, own), urls.slice(1).flatMap(listSentUrlParts)));
     });
   }
 

@@ -1,10 +1,14 @@
+import type { Readable } from 'node:stream';
 import { Controller, Get, Post, Req, Res, UseFilters } from '@nestjs/common';
+import { runInSlices } from '@tocsin/common/time/slices';
 import { getHeader } from '@tocsin/http/client/http-result';
+import { hideTargetSecrets, hideWarningSecretsInStream } from '@tocsin/http/client/reported-secrets';
 import { Requires } from '@tocsin/http/server/access/access.decorator';
 import { getRequestPath } from '@tocsin/http/server/error.filter';
-import { encodePathSegment } from '@tocsin/http/server/http.errors';
+import { encodeLabelName } from '@tocsin/http/server/path-segment';
 import { MIB, RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import type { FastifyReply, FastifyRequest } from 'fastify';
+import type { ServerRequest } from '../../datasource/datasource-servers.client';
 import { DatasourceService } from '../../datasource/datasource.service';
 import { closedSignal, JSON_HEADERS, PrometheusError } from '../../web/envelope.sender';
 import { PrometheusErrorFilter } from '../../web/prometheus-api.decorator';
@@ -70,22 +74,28 @@ export class DatasourceProxyController {
   private async forward(request: FastifyRequest, reply: FastifyReply): Promise<void> {
     const datasource = requireQueries(this.datasource.connection, this.options);
     if (datasource.kind === 'built-in') return this.forwardToMetricsStore(request, reply);
-    const result = await datasource.servers.stream({
+    const forwarded: ServerRequest = {
       method: request.method === 'POST' ? 'POST' : 'GET',
       path: pathAt(request),
       search: request.url.slice(getRequestPath(request).length + 1),
       ...(Buffer.isBuffer(request.body) && { body: request.body }),
       signal: closedSignal(reply),
       timeoutMs: QUERY_TIMEOUT_MS,
-    });
+    };
+    // Targets aren't streamed, because they must be parsed to hide their secrets.
+    const isTargets = forwarded.path === '/api/v1/targets';
+    const result = await (isTargets ? datasource.servers.request(forwarded) : datasource.servers.stream(forwarded));
     switch (result.kind) {
       case 'stream': {
         const type = getHeader(result, 'content-type') ?? 'application/json';
-        return void reply.status(result.status).headers(JSON_HEADERS).header('Content-Type', type).send(result.body);
+        const body = result.body.compose<Readable>(hideWarningSecretsInStream);
+        return void reply.status(result.status).headers(JSON_HEADERS).header('Content-Type', type).send(body);
       }
-      case 'success':
-        // The body reports success although the HTTP status didn't, so the body was buffered rather than streamed.
-        return void reply.status(200).headers(JSON_HEADERS).send(Buffer.from(result.body));
+      case 'success': {
+        // A query also gets here if its body reports success although the HTTP status didn't.
+        const body = isTargets ? await runInSlices(hideTargetSecrets(result.body)) : result.body;
+        return void reply.status(200).headers(JSON_HEADERS).send(Buffer.from(body));
+      }
       case 'rejected': {
         // The datasource rejected the evaluator's credentials. Passing that status on would make a browser prompt its
         // user for a password.
@@ -103,5 +113,5 @@ export class DatasourceProxyController {
 /** Builds the upstream path from the matched route, not from the client's URL, which could traverse to another path. */
 function pathAt({ routeOptions: { url = '' }, params }: FastifyRequest): string {
   const { name = '' } = params as { name?: string };
-  return url.slice(url.indexOf('/api/v1/')).replace(':name', () => encodePathSegment(name));
+  return url.slice(url.indexOf('/api/v1/')).replace(':name', () => encodeLabelName(name));
 }

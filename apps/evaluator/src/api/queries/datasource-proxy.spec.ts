@@ -57,10 +57,10 @@ describe('DatasourceProxyController', () => {
   });
 
   it.each([
-    ['a backslash', 'GET', '/api/v1/label/..\\..\\..\\up/values', '/prom/api/v1/label/..%5C..%5C..%5Cup/values'],
-    ['an encoded slash', 'GET', '/api/v1/label/a%2F..%2Fb/values', '/prom/api/v1/label/a%2F..%2Fb/values'],
+    ['a backslash', 'GET', '/api/v1/label/..\\up/values', '/prom/api/v1/label/U___2e__2e__5c_up/values'],
+    ['an encoded slash', 'GET', '/api/v1/label/a%2F..%2Fb/values', '/prom/api/v1/label/U__a_2f__2e__2e__2f_b/values'],
     ['a slash at the end', 'GET', '/api/v1/query/?query=up', '/prom/api/v1/query?query=up'],
-    ['dots', 'GET', '/api/v1/label/%2e%2e/values', null],
+    ['dots', 'GET', '/api/v1/label/%2e%2e/values', '/prom/api/v1/label/U___2e__2e_/values'],
     ['a fragment', 'POST', '/api/v1/query#/../../../api/v1/admin/tsdb/delete_series?match[]=up', null],
   ])('leads to no other path of the datasource: %s', async (_, method, target, expected) => {
     await serve();
@@ -79,6 +79,18 @@ describe('DatasourceProxyController', () => {
     await serve();
     await fetch(`${api.url}/api/v1/targets?state=active`);
     expect(prometheus.only.target).toBe('/prom/api/v1/targets?state=active');
+  });
+
+  const failure = 'Get "http://db/?token=t0p-secret": EOF';
+  it.each([
+    ['targets', 200, { status: 'success', data: { activeTargets: [{ lastError: failure }] } }],
+    ['query', 200, { status: 'success', data: {}, warnings: [failure] }],
+    ['query', 422, { status: 'error', errorType: 'execution', error: failure }],
+  ])('hides the secrets that the datasource reports for %s with status %i', async (path, status, body) => {
+    answer = (_, response) => void response.writeHead(status).end(JSON.stringify(body));
+    await serve();
+    const response = await fetch(`${api.url}/api/v1/${path}`);
+    expect(await response.text()).toBe(JSON.stringify(body).replace('t0p-secret', 'xxxxx'));
   });
 
   it('forwards requests for label values', async () => {
