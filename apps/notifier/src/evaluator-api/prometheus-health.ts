@@ -1,13 +1,12 @@
-import { listDownJobs, type RulesHealth, type TargetsHealth } from '@tocsin/api/health';
+import type { RulesHealth } from '@tocsin/api/health';
 import { countIf, findMax } from '@tocsin/common/collections';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { getRuleHealth } from './prometheus-rules';
-import type { PrometheusGroup, PrometheusTarget } from './prometheus.schema';
+import type { PrometheusGroup } from './prometheus.schema';
 
 const MISSED_INTERVALS = 3;
 /** How far the server's clock may be behind the notifier's before its rules look overdue. */
 const CLOCK_TOLERANCE_MS = 60_000;
-const MAX_NAMED_TARGETS = 3;
 
 /** Counts the rules of Prometheus or vmalert that are waiting for their first evaluation, are overdue, or fail. */
 export function summarizeRules(groups: readonly PrometheusGroup[], nowMs: number): RulesHealth {
@@ -28,24 +27,6 @@ export function summarizeRules(groups: readonly PrometheusGroup[], nowMs: number
 function listOverdueRules({ rules, interval }: PrometheusGroup, nowMs: number): PrometheusGroup['rules'] {
   const oldestMs = nowMs - MISSED_INTERVALS * interval * 1_000 - CLOCK_TOLERANCE_MS;
   return rules.filter((rule) => getRuleHealth(rule) !== 'unknown' && Date.parse(rule.lastEvaluation) < oldestMs);
-}
-
-/** Counts the targets of Prometheus that are up and down. Its API doesn't say since when they are down. */
-export function summarizeTargets(targets: readonly PrometheusTarget[]): TargetsHealth {
-  const down = targets
-    .filter(({ health }) => health === 'down')
-    .map(({ labels, lastError }) => ({ instance: labels['instance'] ?? '', error: lastError }));
-  // Prometheus lists the targets of a job in random order.
-  down.sort((a, b) => (a.instance < b.instance ? -1 : 1));
-  const states = targets.map(({ labels, health }) => ({ labels, isDown: health === 'down' }));
-  return {
-    total: targets.length,
-    up: countIf(targets, ({ health }) => health === 'up'),
-    down: down.length,
-    longestDown: down.slice(0, MAX_NAMED_TARGETS),
-    downJobs: listDownJobs(states),
-    scrapedAt: findLatestTime(targets.map(({ lastScrape }) => lastScrape)),
-  };
 }
 
 /** Returns the latest of the times in UTC. Null if there are none, or if all are Go's zero time. */

@@ -4,7 +4,14 @@ import type { Labels } from '@tocsin/labels/label-set';
 import { describe, expect, it } from 'vitest';
 import { loadData } from './evaluator.client';
 import { RemoteEvaluatorClient } from './remote-evaluator.client';
-import { buildRulesPath, type Evaluator, findRuleAlert, omitLaggingAlerts, readRules } from './rule-lookup';
+import {
+  buildRulesPath,
+  type Evaluator,
+  type EvaluatorResponse,
+  findRuleAlert,
+  omitLaggingAlerts,
+  readRules,
+} from './rule-lookup';
 
 const clock = new FakeClock();
 const NOW = new Date(clock.nowMs()).toISOString();
@@ -22,10 +29,6 @@ scrape_configs: []
 
 function aRule(name: string, query: string, more: object = {}) {
   return { type: 'alerting', name, query, health: 'ok', lastEvaluation: NOW, ...more };
-}
-
-function aTarget(job: string, instance: string, health: string) {
-  return { labels: { job, instance }, health, lastError: 'refused', lastScrape: NOW };
 }
 
 const toRules = (...rules: object[]) => ({ groups: [{ name: 'a', file: 'a.yml', interval: 15, rules }] });
@@ -52,7 +55,7 @@ function connect(dataByPath: Record<string, object>, unknown = { status: 404, bo
     rejected.push(path);
     return { kind: 'response', ...unknown };
   };
-  return { client: new RemoteEvaluatorClient({ get }, clock), rejected };
+  return { client: new RemoteEvaluatorClient({ get }, clock), get, rejected };
 }
 
 async function lookUp(labels: Labels) {
@@ -117,21 +120,47 @@ describe('Prometheus as the evaluator', () => {
     expect(rules[3]).toMatchObject({ alerts: null, active: { firing: 0, pending: 1, highestValue: '8.5e+01' } });
   });
 
-  it('reports rules that fail, wait, or are overdue, and jobs that are down', async () => {
+  it('reports rules that fail, wait, or are overdue, and counts the targets', async () => {
     const { client } = connect({
       'api/v1/rules': toRules(
         aRule('Broken', 'a / b', { health: 'err', lastError: 'many-to-many' }),
         aRule('New', 'a', { lastEvaluation: '0001-01-01T00:00:00Z' }),
         aRule('Stuck', 'a', { lastEvaluation: new Date(clock.nowMs() - 600_000).toISOString() }),
       ),
-      'api/v1/targets': {
-        activeTargets: [aTarget('web', 'web1', 'down'), aTarget('web', 'web2', 'up'), aTarget('db', 'db1', 'down')],
+      'api/v1/query': {
+        result: [
+          { metric: { up: '0' }, value: [0, '2'] },
+          { metric: { up: '1' }, value: [0, '1'] },
+        ],
       },
     });
     expect(await loadData(client, HEALTH)).toMatchObject({
       rules: { total: 3, pending: 1, overdue: 1, failing: 1, firstFailure: { rule: 'Broken', error: 'many-to-many' } },
-      targets: { total: 3, up: 1, down: 2, downJobs: ['db'] },
+      targetCount: { total: 3, down: 2 },
     });
+    expect(await loadData(client, STATUS)).toMatchObject({ targetsDown: 2, jobsWithoutData: [] });
+  });
+
+  it.each<EvaluatorResponse>([
+    { kind: 'failed', reason: 'timed out' },
+    { kind: 'response', status: 503, body: 'overloaded' },
+    { kind: 'response', status: 200, body: '{"status":"success","data":{"result":[1]}}' },
+  ])('reports the rules, and counts only once a minute, if queries get %j', async (response) => {
+    const ownClock = new FakeClock();
+    const { get } = connect(PROMETHEUS);
+    let counts = 0;
+    const getOrFail: Evaluator['get'] = async (path, timeoutMs) => {
+      if (path.includes('count_values')) counts++;
+      return path.startsWith('api/v1/query') ? response : get(path, timeoutMs);
+    };
+    const client = new RemoteEvaluatorClient({ get: getOrFail }, ownClock);
+    for (let round = 0; round < 10; round++) {
+      const reports = await Promise.all([loadData(client, HEALTH), loadData(client, STATUS)]);
+      expect(reports).toMatchObject([{ rules: { total: 4 }, targetCount: { kind: 'failed' } }, { hasMetrics: true }]);
+      await client.get('api/v1/query?query=load', 1);
+      await ownClock.advance(10_000);
+    }
+    expect(counts).toBe(2);
   });
 
   it("asks vmalert only once for what it doesn't have", async () => {

@@ -1,19 +1,24 @@
-import type { EvaluatorHealth } from '@tocsin/api/health';
+import type { EvaluatorHealth, RulesHealth } from '@tocsin/api/health';
 import type { EvaluationStatus, Rules } from '@tocsin/api/rules';
 import { describeError } from '@tocsin/common/log/log';
 import { clamp } from '@tocsin/common/order';
 import type { Clock } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
-import { summarizeRules, summarizeTargets } from './prometheus-health';
+import { summarizeRules } from './prometheus-health';
 import { toTocsinRules } from './prometheus-rules';
-import { CONFIG, parseResponse, QUERY_RESULT, RULES, type Schema, SENT_UNCHANGED, TARGETS } from './prometheus.schema';
+import { CONFIG, parseResponse, QUERY_RESULT, RULES, type Schema, SENT_UNCHANGED } from './prometheus.schema';
 import { type Evaluator, type EvaluatorResponse, isUnknownPath } from './rule-lookup';
+import type { TargetCount, TargetCountClient } from './target-count.client';
 
 /** The health of any evaluator. Only Tocsin's own is a member of the installation, and reports its files. */
-export type ReportedHealth = Pick<EvaluatorHealth, 'rules' | 'targets'> & Partial<EvaluatorHealth>;
+export type ReportedHealth = Pick<EvaluatorHealth, 'rules' | 'targets'> &
+  Partial<EvaluatorHealth> & {
+    /** Takes the place of `targets` for a server other than Tocsin's. */
+    readonly targetCount?: TargetCount;
+  };
 
-/** The health is computed from all rules and targets, so the more there are, the longer it is reused. */
-const KEEP_HEALTH_MS = { perItem: 10, min: 1_000, max: 60_000 };
+/** The health is computed from all rules, so the more there are, the longer it is reused. */
+const KEEP_HEALTH_MS = { perRule: 10, min: 1_000, max: 60_000 };
 
 /**
  * Makes Prometheus or vmalert respond like Tocsin's evaluator, so that no caller has to tell them apart (ADR 66). A
@@ -22,11 +27,12 @@ const KEEP_HEALTH_MS = { perItem: 10, min: 1_000, max: 60_000 };
 export class PrometheusClient implements Evaluator {
   /** The paths that the server doesn't serve. They aren't requested again, because vmalert logs each attempt. */
   private readonly unknownPaths = new Set<string>();
-  private health: { readonly atMs: number; readonly keepMs: number; readonly value: ReportedHealth } | null = null;
+  private health: { readonly atMs: number; readonly keepMs: number; readonly value: RulesHealth } | null = null;
   private canQuery = false;
 
   constructor(
     private readonly server: Evaluator,
+    private readonly targetCount: TargetCountClient,
     private readonly clock: Clock,
   ) {}
 
@@ -62,26 +68,26 @@ export class PrometheusClient implements Evaluator {
   }
 
   private async loadHealth(timeoutMs: number): Promise<ReportedHealth> {
+    // The rules come first, so that a restart of the server isn't remembered as a failed count.
+    const rules = await this.loadRulesHealth(timeoutMs);
+    return { rules, targets: null, targetCount: await this.targetCount.read(timeoutMs) };
+  }
+
+  private async loadRulesHealth(timeoutMs: number): Promise<RulesHealth> {
     const atMs = this.clock.nowMs();
     if (this.health !== null && !hasPassed(this.health.keepMs, this.health.atMs, atMs)) return this.health.value;
-    const [{ groups }, scraped] = await Promise.all([
-      this.load('api/v1/rules?exclude_alerts=true', RULES, timeoutMs),
-      this.loadIfServed('api/v1/targets?state=active', TARGETS, timeoutMs),
-    ]);
+    const { groups } = await this.load('api/v1/rules?exclude_alerts=true', RULES, timeoutMs);
     const rules = summarizeRules(groups, atMs);
-    const targets = scraped && summarizeTargets(scraped.activeTargets);
-    const { perItem, min, max } = KEEP_HEALTH_MS;
-    const keepMs = clamp(perItem * (rules.total + (targets?.total ?? 0)), min, max);
-    this.health = { atMs, keepMs, value: { rules, targets } };
-    return this.health.value;
+    const { perRule, min, max } = KEEP_HEALTH_MS;
+    this.health = { atMs, keepMs: clamp(perRule * rules.total, min, max), value: rules };
+    return rules;
   }
 
   private async loadStatus(timeoutMs: number): Promise<EvaluationStatus> {
-    const [{ rules, targets }, hasMetrics] = await Promise.all([
-      this.loadHealth(timeoutMs),
-      this.hasMetrics(timeoutMs),
-    ]);
-    return { jobsWithoutData: [], targetsDown: targets?.down ?? 0, rulesFailing: rules.failing, hasMetrics };
+    const { rules, targetCount } = await this.loadHealth(timeoutMs);
+    const targetsDown = targetCount?.kind === 'counted' ? targetCount.down : 0;
+    const hasMetrics = targetCount?.kind !== 'unsupported' || (await this.hasMetrics(timeoutMs));
+    return { jobsWithoutData: [], targetsDown, rulesFailing: rules.failing, hasMetrics };
   }
 
   /** Returns whether the server runs queries. Throws if it doesn't respond. */

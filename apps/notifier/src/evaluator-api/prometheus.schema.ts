@@ -62,22 +62,16 @@ const group = z.object({
   rules: listOf(rule),
 });
 
-const target = z.object({
-  labels,
-  health: z.string(),
-  lastError: redactedText.default(''),
-  lastScrape: time,
-});
-
 export type PrometheusRule = z.infer<typeof rule>;
 export type PrometheusGroup = z.infer<typeof group>;
-export type PrometheusTarget = z.infer<typeof target>;
 
 /** The data of `/api/v1/rules`. */
 export const RULES = z.object({ groups: listOf(group) });
 
-/** The data of `/api/v1/targets`. */
-export const TARGETS = z.object({ activeTargets: listOf(target) });
+/** The data of `/api/v1/query` for an instant vector. */
+export const VECTOR = z.object({
+  result: listOf(z.object({ metric: labels, value: z.tuple([z.number(), z.coerce.number()]) })),
+});
 
 /** The data of `/api/v1/query`, as far as it shows that the server runs queries. */
 export const QUERY_RESULT = z.object({ resultType: z.string() });

@@ -2,6 +2,7 @@ import type { Clock } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { PrometheusClient } from './prometheus.client';
 import { type Evaluator, type EvaluatorResponse, isUnknownPath } from './rule-lookup';
+import { TargetCountClient } from './target-count.client';
 
 /** How long a server is taken to be the same program, unless a request fails first. */
 const KEEP_IDENTITY_MS = 10 * 60_000;
@@ -9,11 +10,15 @@ const KEEP_IDENTITY_MS = 10 * 60_000;
 /** The server at one `--evaluator.url`. Finds out whether it is Tocsin's evaluator, and translates if it isn't. */
 export class RemoteEvaluatorClient implements Evaluator {
   private identified: { readonly atMs: number; readonly api: Evaluator } | null = null;
+  /** Outlives the identity, so that other failed requests don't cause more queries to a struggling server. */
+  private readonly targetCount: TargetCountClient;
 
   constructor(
     private readonly server: Evaluator,
     private readonly clock: Clock,
-  ) {}
+  ) {
+    this.targetCount = new TargetCountClient(server, clock);
+  }
 
   async get(path: string, timeoutMs: number): Promise<EvaluatorResponse> {
     const api = path.startsWith('api/') ? await this.identify(timeoutMs) : this.server;
@@ -36,7 +41,7 @@ export class RemoteEvaluatorClient implements Evaluator {
     if (status.kind !== 'response') return status;
     // The error may come from a proxy, and then says nothing about the server behind it.
     if (status.status >= 500) return server;
-    const api = isForbidden || isUnknownPath(status) ? new PrometheusClient(server, clock) : server;
+    const api = isForbidden || isUnknownPath(status) ? new PrometheusClient(server, this.targetCount, clock) : server;
     this.identified = { atMs, api };
     return api;
   }

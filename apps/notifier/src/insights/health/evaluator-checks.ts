@@ -1,6 +1,7 @@
 import type { RulesHealth, TargetsHealth } from '@tocsin/api/health';
 import { formatCount } from '@tocsin/common/format-count';
 import type { ReportedHealth } from '../../evaluator-api/prometheus.client';
+import type { TargetCount } from '../../evaluator-api/target-count.client';
 import { type CheckResult, type Finding, formatNames, toPendingResult, toResult } from './check-result';
 
 /** What a notifier knows about the evaluator. */
@@ -34,11 +35,26 @@ export function checkEvaluator(facts: EvaluatorFacts): CheckResult[] {
     case 'running':
       return [toPendingResult('rules', 'Not checked', ["Set --evaluator.url to the evaluator's address"])];
     case 'reported': {
-      const { targets, rules } = facts.health;
-      const targetResults = targets !== null && targets.total > 0 ? [checkTargets(targets)] : [];
+      const { targets, targetCount, rules } = facts.health;
+      const targetResults =
+        targets !== null && targets.total > 0 ? [checkTargets(targets)] : checkTargetCount(targetCount);
       return rules.total > 0 ? [...targetResults, checkRules(rules)] : targetResults;
     }
   }
+}
+
+/**
+ * Checks that a Prometheus can scrape at all. Single targets and jobs are left to its own rules, which can be silenced,
+ * because many clusters have a job that is never up.
+ */
+function checkTargetCount(count: TargetCount | undefined): CheckResult[] {
+  if (count?.kind !== 'counted' || count.total === 0) return [];
+  const { total, down, at } = count;
+  const detail = ["Its rules have no new data. Open Targets to see the errors, and check Prometheus's network."];
+  const finding: Finding = { status: 'critical', title: "Prometheus can't scrape any target", detail };
+  return [
+    toResult('targets', `${total - down} of ${total} up`, ['Counted ', { ago: at }], down < total ? [] : [finding]),
+  ];
 }
 
 function checkTargets({ total, up, down, longestDown, downJobs = [], scrapedAt }: TargetsHealth): CheckResult {

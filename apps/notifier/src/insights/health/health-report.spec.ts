@@ -1,5 +1,6 @@
 import type { RulesHealth, TargetsHealth } from '@tocsin/api/health';
 import { describe, expect, it } from 'vitest';
+import type { TargetCount } from '../../evaluator-api/target-count.client';
 import type { EvaluatorFacts } from './evaluator-checks';
 import { type HealthFacts, HealthReporter } from './health-report';
 
@@ -7,7 +8,10 @@ const TIME = '2026-01-05T12:00:00.000Z';
 const NOW_MS = Date.parse(TIME);
 const HOUR_MS = 3_600_000;
 
-function reported(targets: Partial<TargetsHealth> = {}, rules: Partial<RulesHealth> = {}): EvaluatorFacts {
+function reported(
+  targets: Partial<TargetsHealth> = {},
+  rules: Partial<RulesHealth> = {},
+): EvaluatorFacts & { kind: 'reported' } {
   const counts = { total: 9, pending: 0, overdue: 0, failing: 0, withoutData: 0 };
   return {
     kind: 'reported',
@@ -96,6 +100,22 @@ describe('HealthReporter', () => {
     ['no evaluator', { kind: 'none' }, ['senders', 'configuration', 'notifications']],
   ])('leaves out the checks that do not apply, with %s', (_, evaluator, names) => {
     expect(report({ evaluator }).checks.map(({ name }) => name)).toEqual(names);
+  });
+
+  it.each<[TargetCount, string | undefined]>([
+    [{ kind: 'counted', total: 9, down: 8, at: TIME }, 'ok'],
+    [{ kind: 'counted', total: 9, down: 9, at: TIME }, 'critical'],
+    [{ kind: 'counted', total: 0, down: 0, at: TIME }, undefined],
+    [{ kind: 'unsupported' }, undefined],
+    [{ kind: 'failed' }, undefined],
+  ])('judges the targets of Prometheus by %j, without a banner', (targetCount, status) => {
+    const { rules } = reported().health;
+    const { checks, problems } = report({
+      evaluator: { kind: 'reported', health: { rules, targets: null, targetCount } },
+    });
+    const statuses = ['targets', 'rules'].map((wanted) => checks.find(({ name }) => name === wanted)?.status);
+    expect(statuses).toEqual([status, 'ok']);
+    expect(problems.flatMap(({ downJobs = [] }) => downJobs)).toEqual([]);
   });
 
   it('keeps the worst status of each hour for a day', () => {
