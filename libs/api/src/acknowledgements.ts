@@ -1,4 +1,5 @@
 import type { Labels } from './labels';
+import type { OutageWarnings } from './status';
 
 /**
  * A record that someone has taken responsibility for a group's firing alerts. It doesn't cover alerts that fire later.
@@ -13,7 +14,7 @@ export interface Acknowledgement {
 }
 
 /** The response to `POST /api/tocsin/v1/groups/{id}/acknowledgement`. */
-export interface AcknowledgedGroup extends Acknowledgement {
+export interface AcknowledgedGroup extends Acknowledgement, OutageWarnings {
   /** Number of acknowledged alerts. */
   readonly alerts: number;
   /** Present if nothing changed, because someone else had acknowledged all the alerts and `replace` was false. */
@@ -59,7 +60,7 @@ export interface NewReassignment {
 }
 
 /** The response to `POST /api/tocsin/v1/groups/{id}/reassignment`. */
-export interface Reassigned {
+export interface Reassigned extends OutageWarnings {
   /** The person who is paged. */
   readonly to: string;
 }

@@ -85,7 +85,7 @@ export type PostableSilence = Omit<Silence, 'id' | 'status' | 'updatedAt' | 'log
 export interface SavedSilence {
   /** Differs from the ID in the request if the silence was replaced by a new one. */
   readonly silenceID: string;
-  /** Reasons why the silence or the request has no effect. Absent if there are none. Tocsin only. */
+  /** Reasons why the silence or the request may have no effect. Absent if there are none. Tocsin only. */
   readonly warnings?: readonly string[];
 }
 

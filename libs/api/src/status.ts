@@ -72,6 +72,12 @@ export interface SharedState {
   readonly queue: AlertsQueue | null;
 }
 
+/** What the response to a change adds in outage mode. */
+export interface OutageWarnings {
+  /** Present if only this notifier knows of the change, because Redis is unavailable. */
+  readonly warnings?: readonly string[];
+}
+
 /** The BullMQ queue that carries alerts from the evaluators to the notifiers. */
 export interface AlertsQueue {
   /** Number of jobs that no notifier has finished processing. */

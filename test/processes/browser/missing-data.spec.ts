@@ -135,7 +135,7 @@ describe('the strips about the evaluator', () => {
     await page.getByRole('link', { name: '12 alerts' }).waitFor();
     expect((await page.getByRole('alert').allInnerTexts()).map((text) => text.replace(/\d\d:\d\d/, '07:25'))).toEqual([
       'No data from jobs node, mysql and 2 more since 07:25. 12 alerts keep firing, and new problems may go unnoticed. Check the targets.',
-      'Redis unavailable since 07:25. In outage mode, notifications may be late or duplicated. Rules are still evaluated. Check Redis.',
+      'Redis unavailable since 07:25. In outage mode, notifications may be late or duplicated. New silences and acknowledgements apply only on the notifier that receives them. Rules are still evaluated. Check Redis.',
     ]);
     await checkLayout(page, 'jobs without data');
     await page.context().close();

@@ -39,9 +39,9 @@ function omitLines(diff: string, marker: '+' | '-'): string {
   return lines.map((line) => line.slice(1)).join('\n');
 }
 
-/** Indented lines continue a command. A block that sets variables or has a here-document is one command. */
+/** Indented lines and `done` continue a command. A block that sets variables or has a here-document is one command. */
 function listCommands(block: string): string[] {
-  const commands = /<<|^\w+=\S*$|^\w+=\$\(/m.test(block) ? [block] : block.split(/\n(?=[\w./~{])/);
+  const commands = /<<|^\w+=\S*$|^\w+=\$\(/m.test(block) ? [block] : block.split(/\n(?!done\b)(?=[\w./~{])/);
   return commands.map((command) => command.trim());
 }
 

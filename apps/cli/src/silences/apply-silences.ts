@@ -45,7 +45,7 @@ export const applySilences: RunCommand = async (flags, [path = ''], console) => 
 };
 
 async function perform(step: ApplyStep, flags: FlagValues, console: Console): Promise<void> {
-  if (step.kind === 'expire') await expireSilence(flags, step.silence.id);
+  if (step.kind === 'expire') await expireSilence(flags, step.silence.id, console);
   else if (step.kind !== 'skip') await postSilence(flags, step.silence, console);
 }
 

@@ -43,7 +43,7 @@ export class HeldSilence {
   async end(lingerMs: number): Promise<void> {
     const current = await this.read();
     if (current === null) return;
-    await (lingerMs === 0 ? expireSilence(this.flags, current.id) : this.setEnd(current, lingerMs));
+    await (lingerMs === 0 ? expireSilence(this.flags, current.id, this.console) : this.setEnd(current, lingerMs));
   }
 
   private async create(durationMs: number): Promise<void> {
@@ -79,7 +79,7 @@ export class HeldSilence {
     const replaced = await callNotifier<Silence>(this.flags, { path: silencePath(current.id) });
     if (!wasExpiredEarly(replaced)) return;
     this.release();
-    await expireSilence(this.flags, this.id);
+    await expireSilence(this.flags, this.id, this.console);
   }
 
   private release(): void {

@@ -8,6 +8,7 @@ import { LOCAL, type Zone } from '@tocsin/go/time/zone';
 import { matcherFromApi, matcherToApi } from '@tocsin/labels/matchers/api-matcher';
 import { formatMatcher } from '@tocsin/labels/matchers/matcher';
 import { callNotifier, callServer } from '../client/call-api';
+import { printWarnings } from '../client/print-warnings';
 import { forEachId, parseMatcherArguments, parsePairs, getUserName } from '../command-line/arguments';
 import { type Console, type RunCommand, UsageError } from '../command-line/command';
 import { formatTableTime } from '../command-line/local-time';
@@ -121,8 +122,9 @@ function updatedSilence(silence: Silence, flags: FlagValues): Silence {
   };
 }
 
-export async function expireSilence(flags: FlagValues, id: string): Promise<void> {
-  await callServer(flags, { method: 'DELETE', path: `${silencePath(id)}${changedBy()}` });
+export async function expireSilence(flags: FlagValues, id: string, console: Console): Promise<void> {
+  const body = await callServer(flags, { method: 'DELETE', path: `${silencePath(id)}${changedBy()}` });
+  printWarnings(parseJson(body), console);
 }
 
 /** Returns the query string that records who changed a silence. Alertmanager ignores it. */
@@ -155,9 +157,9 @@ export async function postSilence(
   const path = `/api/v2/silences${body.id === undefined ? '' : changedBy()}`;
   const headers = body.id === undefined ? { 'idempotency-key': key } : {};
   const call = { method: 'POST', path, headers, body } as const;
-  const { silenceID, warnings = [] } = await callNotifier<SavedSilence>(flags, call);
-  for (const warning of warnings) console.err(`tocsin: warning: ${warning}\n`);
-  return silenceID;
+  const saved = await callNotifier<SavedSilence>(flags, call);
+  printWarnings(saved, console);
+  return saved.silenceID;
 }
 
 /** Returns the time zone in which `tocsin silence add` reads times: that of the schedule, or else the user's. */

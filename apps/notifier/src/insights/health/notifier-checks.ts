@@ -158,7 +158,11 @@ export function checkMemory(floodSummary: string | null): CheckResult[] {
 export function checkStorage(redisUnavailableSince: string | null, writeProblem: string | null): CheckResult[] {
   if (redisUnavailableSince !== null) {
     const since = { time: redisUnavailableSince };
-    const detail = ['Notifications may be late or duplicated since ', since, '. Check Redis.'];
+    const detail = [
+      'Notifications may be late or duplicated since ',
+      since,
+      '. New silences and acknowledgements apply only on the notifier that receives them. Check Redis.',
+    ];
     const finding: Finding = { status: 'warning', title: 'Redis is unavailable', detail };
     return [toResult('storage', 'Redis unavailable', ['Since ', since], [finding])];
   }

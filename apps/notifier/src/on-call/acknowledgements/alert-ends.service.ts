@@ -4,6 +4,7 @@ import { Clock } from '@tocsin/common/time/clock';
 import { AlertStore } from '../../storage/alerts/alert-store';
 import { whyResolved } from '../../storage/alerts/why-resolved';
 import { StateConnection } from '../../storage/connection/state-connection';
+import { isWithoutRedis } from '../../storage/connection/state-status';
 import { TimelineQueriesService } from '../../storage/timeline/timeline-queries.service';
 
 /** Finds out whether the alerts of an earlier notification have really resolved. */
@@ -18,8 +19,7 @@ export class AlertEndsService {
 
   /** Returns whether this notifier is cut off from Redis, and so from what the other notifiers know and do. */
   isWithoutRedis(): boolean {
-    const status = this.connection.status();
-    return status !== null && (status.phase !== 'shared' || !status.isAvailable);
+    return isWithoutRedis(this.connection.status());
   }
 
   /**

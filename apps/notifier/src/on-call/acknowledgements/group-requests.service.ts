@@ -1,5 +1,6 @@
 import { ForbiddenException, Injectable } from '@nestjs/common';
 import type { AcknowledgedGroup, Reassigned } from '@tocsin/api/acknowledgements';
+import type { OutageWarnings } from '@tocsin/api/status';
 import { Clock } from '@tocsin/common/time/clock';
 import { quote } from '@tocsin/go/text/quote';
 import { describeRequester, withGivenName } from '@tocsin/http/requests/requester';
@@ -8,6 +9,8 @@ import { type Identity, mayActOnAlert } from '@tocsin/http/server/access/identit
 import { formatOnly } from '@tocsin/http/server/access/permission';
 import { badRequest, ProblemError } from '@tocsin/http/server/http.errors';
 import type { Labels } from '@tocsin/labels/label-set';
+import { StateConnection } from '../../storage/connection/state-connection';
+import { isWithoutRedis, warnIfUnshared } from '../../storage/connection/state-status';
 import { ActiveOnCall } from '../active-on-call';
 import { describeGroupChange } from './acknowledgement-audit';
 import { toAcknowledgementJson } from './acknowledgement-json';
@@ -27,6 +30,9 @@ interface GroupRequest {
   readonly alerts: readonly string[] | null;
 }
 
+const UNKNOWN_IN_OUTAGE =
+  'Redis is unavailable, and another notifier may have this acknowledgement; try each notifier, or retry later';
+
 const SHARED_GROUP =
   "Other teams' alerts can be in this group, so you may not reassign in it. Use the link in your page, or ask an admin.";
 
@@ -37,6 +43,7 @@ export class GroupRequestsService {
     private readonly acknowledgements: AcknowledgementsService,
     private readonly reassignments: ReassignmentsService,
     private readonly active: ActiveOnCall,
+    private readonly connection: StateConnection,
     private readonly audit: AuditLog,
     private readonly clock: Clock,
   ) {}
@@ -66,6 +73,7 @@ export class GroupRequestsService {
       ...toAcknowledgementJson(result),
       alerts: result.alerts,
       ...(result.by !== person && { kept: true }),
+      ...warnIfUnshared(this.connection.status(), 'page people'),
     };
   }
 
@@ -73,7 +81,7 @@ export class GroupRequestsService {
     id: string,
     { by, of, alerts }: Pick<GroupRequest, 'alerts'> & Record<'by' | 'of', unknown>,
     caller: Identity,
-  ): Promise<void> {
+  ): Promise<OutageWarnings | undefined> {
     const result = await this.acknowledgements
       .unacknowledge(id, describeRequester(caller, by) ?? '', {
         of: typeof of === 'string' ? of : null,
@@ -81,8 +89,12 @@ export class GroupRequestsService {
         mayActOn: (labels) => mayActOnAlert(caller, labels),
       })
       .catch(recordIfApplied(this.audit, caller, describeGroupChange('unacknowledge', id)));
+    if (result === 'not acknowledged' && isWithoutRedis(this.connection.status())) {
+      throw new ProblemError({ kind: 'unavailable', message: UNKNOWN_IN_OUTAGE });
+    }
     if (typeof result === 'string') throw toProblemError(id, result, caller);
     if (result.change) await this.audit.record(caller, withGivenName(result.change, caller, by));
+    return warnIfUnshared(this.connection.status(), 'treat the alerts as acknowledged');
   }
 
   async reassign(
@@ -104,7 +116,7 @@ export class GroupRequestsService {
     if (result.kind === 'rejected') throw toProblemError(id, result.reason, caller);
     if (result.kind === 'impossible') throw badRequest(result.message);
     if (result.change) await this.audit.record(caller, withGivenName(result.change, caller, by));
-    return { to: result.to };
+    return { to: result.to, ...warnIfUnshared(this.connection.status(), 'page other people') };
   }
 
   /** Throws unless `only` covers the whole group. An assignee gets links for all of its alerts, even later ones. */

@@ -1,3 +1,5 @@
+import type { OutageWarnings } from '@tocsin/api/status';
+
 /** The status of this notifier's connection to the shared state in Redis. */
 export interface StateStatus {
   /** The phase of the connection; see `StatePhase`. */
@@ -15,6 +17,19 @@ export interface StateStatus {
    * check.
    */
   readonly replicaLag: number;
+}
+
+/** Returns whether this notifier is cut off from Redis, and so from what the other notifiers know and do. */
+export function isWithoutRedis(status: StateStatus | null): boolean {
+  return status !== null && (status.phase !== 'shared' || !status.isAvailable);
+}
+
+/** Returns a warning if a change has reached only this notifier. `effect` completes "Other notifiers may still…". */
+export function warnIfUnshared(status: StateStatus | null, effect: string): OutageWarnings | undefined {
+  if (!isWithoutRedis(status)) return undefined;
+  return {
+    warnings: [`Redis is unavailable, so other notifiers may still ${effect}; repeat this request on each notifier`],
+  };
 }
 
 /** Returns since when Redis has been unavailable, in epoch ms. Null if it is available or not used. */
