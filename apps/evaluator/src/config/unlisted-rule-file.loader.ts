@@ -1,6 +1,8 @@
 import { readFile, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { unique } from '@tocsin/common/collections';
 import { globFilesDeep } from '@tocsin/config/file-pattern.loader';
+import { isDirectory, listLocalRuleFiles } from '../rules/rule-texts.loader';
 
 const MAX_FILES = 100;
 const MAX_FILE_BYTES = 1_000_000;
@@ -18,8 +20,9 @@ export async function findUnlistedRuleFile(
   configFile: string | null,
 ): Promise<string | null> {
   const paths = configFile === null ? patterns : [...patterns, configFile];
-  const nearbyPatterns = new Set(paths.map((path) => join(dirname(path), '*.{yml,yaml,rules}')));
-  const [listed, nearby] = await Promise.all([globAll(patterns), globAll([...nearbyPatterns])]);
+  const directories = await Promise.all(paths.map(async (path) => ((await isDirectory(path)) ? path : dirname(path))));
+  const nearby = await globAll(unique(directories).map((directory) => join(directory, '*.{yml,yaml,rules}')));
+  const listed = new Set(await listLocalRuleFiles(patterns));
   const unlisted = [...nearby].filter((file) => !listed.has(file));
   for (const file of unlisted.slice(0, MAX_FILES)) {
     const text = await readSmallFile(file).catch(() => '');

@@ -1,5 +1,5 @@
-import { stat } from 'node:fs/promises';
-import { basename, normalize } from 'node:path';
+import { readdir, stat } from 'node:fs/promises';
+import { basename, join, normalize } from 'node:path';
 import { describeFileError } from '@tocsin/common/errors/input-errors';
 import { describeError } from '@tocsin/common/log/log';
 import { expandBraces, hasWildcard } from '@tocsin/config/file-pattern';
@@ -37,17 +37,40 @@ export async function readRuleTexts(
   return texts;
 }
 
-/** Expands a path, glob pattern, or URL into a list of files. Throws if a plain path doesn't exist. */
+/** Expands a path, directory, glob pattern, or URL into a list of files. Throws if a plain path can't be read. */
 export async function expandRulePattern(pattern: string): Promise<string[]> {
   if (isRuleUrl(pattern)) return [pattern];
   const [, scheme] = /^(\w+):\/\//.exec(pattern) ?? [];
   if (scheme !== undefined)
     throw new Error(`${quote(pattern)}: unsupported scheme ${scheme} of a rule file, expected http, https or a path`);
-  if (!hasWildcard(pattern) && expandBraces(pattern).length === 1) {
-    if (!(await isFile(pattern))) throw new Error(`${quote(pattern)} does not point to an existing file`);
-    return [pattern];
+  if (await isDirectory(pattern)) return listRuleDirectory(pattern);
+  if (hasWildcard(pattern) || expandBraces(pattern).length > 1) return globFilesDeep(pattern);
+  if (!(await isFile(pattern))) throw new Error(`${quote(pattern)} does not point to an existing file`);
+  return [pattern];
+}
+
+/** Returns the files on disk that the patterns match now. Never throws. */
+export async function listLocalRuleFiles(patterns: readonly string[]): Promise<string[]> {
+  const local = patterns.filter((pattern) => !isRuleUrl(pattern));
+  const matches = await Promise.all(local.map((pattern) => expandRulePattern(pattern).catch(() => [])));
+  return matches.flat();
+}
+
+/**
+ * Returns the YAML files directly in a directory, sorted, without dotfiles. Links stay unresolved, because a group's
+ * state belongs to its file's path, and each update of a ConfigMap changes the targets of its links.
+ */
+async function listRuleDirectory(directory: string): Promise<string[]> {
+  // An unreadable directory must not count as empty, or a reload would remove all rules.
+  const names = await readdir(directory).catch((error: unknown) => {
+    throw new Error(`${directory}: ${describeFileError(error)}`);
+  });
+  const files: string[] = [];
+  for (const name of names.sort()) {
+    const path = join(directory, name);
+    if (/^[^.].*\.ya?ml$/.test(name) && !(await isDirectory(path))) files.push(path);
   }
-  return globFilesDeep(pattern);
+  return files;
 }
 
 /**
@@ -60,6 +83,14 @@ function toDisplayName(file: string, others: ReadonlyMap<string, RuleText>): str
   let unique = name;
   for (let count = 2; others.has(unique); count++) unique = `${name} (${count})`;
   return unique;
+}
+
+/** Returns whether a path is a directory or a link to one. Never throws. */
+export async function isDirectory(path: string): Promise<boolean> {
+  return stat(path).then(
+    (found) => found.isDirectory(),
+    () => false,
+  );
 }
 
 async function isFile(path: string): Promise<boolean> {

@@ -39,6 +39,17 @@ function ruleGroup(name: string): string {
 }
 
 describe('RuleFiles, for paths, patterns and URLs,', () => {
+  it.each(['.', './'])('reads the YAML files of the ConfigMap %s under their unresolved paths', async (path) => {
+    await write('more/b.yml', ruleGroup('b'));
+    await symlink('more', join(folder, '..data'));
+    await symlink('..data/b.yml', join(folder, 'b.yml'));
+    await write('a.yaml', ruleGroup('a'));
+    await mkdir(join(folder, 'directory.yml'));
+    for (const name of ['.hidden.yml', 'b.yml.bak', 'README.md', 'more/nested.yml']) await write(name, 'not: rules');
+    const groups = ['a.yaml', 'b.yml'].map((name) => ({ file: join(folder, name) }));
+    expect(await load(path, 'b.yml')).toMatchObject({ ok: true, groups });
+  });
+
   it('reads paths and patterns in order, each file once', async () => {
     await write('b.yml', ruleGroup('b'));
     await write('a.yml', ruleGroup('a'));
