@@ -1,10 +1,8 @@
-import { EVALUATOR_CLIENT_FLAGS, notifierFlags } from '../client/client-flags';
+import { BOTH_SERVERS_FLAGS, notifierFlags } from '../client/client-flags';
 import { type Command, listFlags } from '../command-line/command';
 import { integer, optIn, singleSection, text } from '../command-line/flag';
 import { outputFlag } from '../command-line/text-output';
 import { SERVER_COMMANDS } from '../servers/commands';
-
-const BOTH_SERVERS = [...notifierFlags(), ...EVALUATOR_CLIENT_FLAGS.filter(({ name }) => name === 'evaluator.url')];
 
 /** A restore connects to Redis in the same way as a server. */
 const REDIS_FLAGS = SERVER_COMMANDS.filter(({ name }) => name === 'notifier')
@@ -24,8 +22,8 @@ export const ADMIN_COMMANDS: readonly Command[] = [
     name: 'reload',
     summary: 'Reloads the files of a running notifier and evaluator, and prints their errors.',
     details:
-      'A server with invalid files keeps its previous configuration, and the exit code is 1. A server whose URL you did not set is skipped if it is not running.',
-    sections: singleSection(...BOTH_SERVERS),
+      'A server with invalid files keeps its previous configuration, and the exit code is 1. A server whose URL you did not set is skipped if it is not running. The command names the other instances that the notifier knows of, which you must reload yourself.',
+    sections: singleSection(...BOTH_SERVERS_FLAGS),
     load: async () => (await import('./reload')).reload,
   },
   {
@@ -50,7 +48,7 @@ export const ADMIN_COMMANDS: readonly Command[] = [
     details:
       'The server needs --web.enable-admin-api. The file contains the key that signs links, so only its owner can read it.',
     sections: singleSection(
-      ...BOTH_SERVERS,
+      ...BOTH_SERVERS_FLAGS,
       optIn('evaluator-only', 'Back up the evaluator at --evaluator.url, if it shares its state with no notifier.'),
     ),
     load: async () => (await import('./backup')).backup,

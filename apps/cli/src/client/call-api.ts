@@ -82,14 +82,42 @@ export async function callNotifier<Response>(flags: FlagValues, call: CliRequest
  * or the response isn't an evaluator's.
  */
 export async function callEvaluator<Data>(flags: FlagValues, call: CliRequest): Promise<Data> {
-  const response = parseJson(await callServer(flags, call, 'evaluator.url')) as
-    | { status?: string; data?: Data }
-    | null
-    | undefined;
+  return readData(await callServer(flags, call, 'evaluator.url'), flags, 'evaluator');
+}
+
+/**
+ * Like `callEvaluator`, but asks the notifier for `forwardedPath` if there is no evaluator at the default address. The
+ * notifier may know of one elsewhere.
+ */
+export async function readFromEvaluator<Data>(flags: FlagValues, path: string, forwardedPath = path): Promise<Data> {
+  try {
+    return await callEvaluator<Data>(flags, { path });
+  } catch (error) {
+    if (!isAbsentAtDefaultUrl(error, flags, 'evaluator.url')) throw error;
+  }
+  const absence = `no evaluator is running at ${flags.text('evaluator.url')}`;
+  const body = await callServer(flags, { path: forwardedPath }).catch((error: unknown) => {
+    if (!isAbsentAtDefaultUrl(error, flags, 'notifier.url')) throw error;
+    throw new UsageError(
+      `${absence}, and no notifier at ${flags.text('notifier.url')}; set --evaluator.url or --notifier.url`,
+    );
+  });
+  if (body === '')
+    throw new UsageError(`${absence}, and the notifier knows of none that has this data; set --evaluator.url`);
+  return readData(body, flags, 'notifier');
+}
+
+function readData<Data>(body: string, flags: FlagValues, server: 'notifier' | 'evaluator'): Data {
+  const response = parseJson(body) as { status?: string; data?: Data } | null | undefined;
   if (response?.status !== 'success' || response.data === undefined) {
-    throw new UsageError(`${hideUrlSecrets(flags.text('evaluator.url'))} is not a Tocsin evaluator`);
+    throw new UsageError(`${hideUrlSecrets(flags.text(`${server}.url`))} is not a Tocsin ${server}`);
   }
   return response.data;
+}
+
+/** Returns whether a request failed because the user gave no URL, and nothing listens at the default one. */
+export function isAbsentAtDefaultUrl(error: unknown, flags: FlagValues, urlFlag: string): boolean {
+  return error instanceof UnreachableError && error.message.includes('connection refused') && !flags.isSet(urlFlag);
 }
 
 /** Calls the server that `urlFlag` names; returns the text of its response. */

@@ -27,6 +27,12 @@ export const EVALUATOR_CLIENT_FLAGS: readonly Flag[] = [
   timeout('30s'),
 ];
 
+/** The flags of commands that call both servers. */
+export const BOTH_SERVERS_FLAGS = [
+  ...notifierFlags(),
+  ...EVALUATOR_CLIENT_FLAGS.filter(({ name }) => name === 'evaluator.url'),
+];
+
 function timeout(byDefault: string): Flag {
   return duration('timeout', byDefault, 'Timeout for each request.');
 }

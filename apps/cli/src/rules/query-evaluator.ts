@@ -6,7 +6,7 @@ import { formatSeries } from '@tocsin/evaluator/formatting';
 import type { TextMap, ValueMap } from '@tocsin/go/maps';
 import { encodePathSegment } from '@tocsin/http/server/path-segment';
 import { formatLabelSet } from '@tocsin/labels/label-set';
-import { callEvaluator } from '../client/call-api';
+import { callEvaluator, readFromEvaluator } from '../client/call-api';
 import { type RunCommand, UsageError } from '../command-line/command';
 import { formatEventTime } from '../command-line/local-time';
 import type { FlagValues } from '../command-line/parse-flags';
@@ -33,7 +33,7 @@ export const listEvaluations: RunCommand = async (flags, names, console) => {
   const evaluated: EvaluatedRule[] = [];
   for (const { group, rule } of await loadRules(flags, names)) {
     const path = `/api/tocsin/v1/rules/${encodePathSegment(group.id)}/${encodePathSegment(rule.id)}/evaluations`;
-    const { evaluations } = await callEvaluator<RuleEvaluations>(flags, { path });
+    const { evaluations } = await readFromEvaluator<RuleEvaluations>(flags, path);
     evaluated.push({ group, rule, evaluations });
   }
   console.out(formatOutput(flags, evaluated, (rules) => rules.map(evaluationsText).join('\n')));
@@ -52,8 +52,7 @@ function hideRuleSecrets({ group, rule }: ListedRule): ListedRule {
 async function loadRules(flags: FlagValues, names: readonly string[]): Promise<ListedRule[]> {
   const query = new URLSearchParams({ exclude_alerts: 'true' });
   for (const name of names) query.append('rule_name[]', name);
-  const path = `/api/v1/rules?${query}`;
-  const { groups } = await callEvaluator<Rules>(flags, { path });
+  const { groups } = await readFromEvaluator<Rules>(flags, `/api/v1/rules?${query}`, `/api/tocsin/v1/rules?${query}`);
   const all = groups.flatMap(({ rules, ...group }) => rules.map((rule) => hideRuleSecrets({ group, rule })));
   // Older versions of Prometheus and vmalert ignore `rule_name[]`.
   const listed = all.filter(({ rule }) => names.length === 0 || names.includes(rule.name));

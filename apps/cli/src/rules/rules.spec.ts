@@ -1,6 +1,9 @@
+import { freePort } from '@tocsin/common/testing/free-port';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { FakeServer } from '../testing/fake-server';
+import { parseCommandLine } from '../testing/parse-command-line';
 import { useTimeZone } from '../testing/time-zone';
+import { listRules } from './query-evaluator';
 
 useTimeZone('UTC');
 
@@ -36,6 +39,25 @@ describe('tocsin rules', () => {
         '',
       ],
     ]);
+  });
+
+  it('list asks the notifier only if nothing listens at the default address of the evaluator', async () => {
+    const { url, responses } = evaluator;
+    const closedUrl = `http://127.0.0.1:${await freePort()}`;
+    const list = async (defaultUrl: string, ...argv: string[]): Promise<string> => {
+      const { flags } = parseCommandLine('rules list', [`--notifier.url=${url}`, ...argv]);
+      let printed = '';
+      const print = (text: string) => void (printed += text);
+      await listRules(flags.withDefaults({ 'evaluator.url': defaultUrl }), [], { out: print, err: print });
+      return printed;
+    };
+    const forwarded = 'GET /api/tocsin/v1/rules?exclude_alerts=true';
+    responses[forwarded] = success({ groups: [{ ...group, rules }] });
+    expect(await list(closedUrl)).toContain('Quiet');
+    await expect(list(url)).rejects.toThrow('404');
+    await expect(list(closedUrl, `--evaluator.url=${closedUrl}`)).rejects.toThrow('cannot reach');
+    responses[forwarded] = '';
+    await expect(list(closedUrl)).rejects.toThrow('the notifier knows of none');
   });
 
   it('list shows each warning of the datasource once, with its rules', async () => {
