@@ -12,6 +12,7 @@ export const SECTIONS: readonly Section[] = [
     pages: {
       README: 'Overview',
       'quick-start': 'Quick start',
+      'evaluating-rules': 'Evaluate your rules',
       prometheus: 'Connect Prometheus',
       'first-alert': 'Your first alert',
       'how-it-works': 'How it works',

@@ -61,10 +61,13 @@ const BEFORE: Readonly<Record<string, string>> = {
 /** `webhook-guide.spec.ts` runs its commands. */
 const NEEDS_PROGRAM = 'docs/webhooks.md';
 
+/** `browser/rules-guide.spec.ts` runs its commands, and opens the links in its emails. */
+const NEEDS_BROWSER = 'docs/evaluating-rules.md';
+
 const otherPages = ['docs/', 'docs/reference/', 'docs/reference/receivers/']
   .flatMap((directory) => readdirSync(ROOT + directory).map((name) => directory + name))
   .filter((page) => page.endsWith('.md'))
-  .filter((page) => ![NEEDS_PACKAGES, NEEDS_PROGRAM, NEEDS_PROMETHEUS, ...TUTORIALS].includes(page));
+  .filter((page) => ![NEEDS_BROWSER, NEEDS_PACKAGES, NEEDS_PROGRAM, NEEDS_PROMETHEUS, ...TUTORIALS].includes(page));
 
 const canRun = (command: string) => !Object.values(NOT_RUN).some((pattern) => pattern.test(command));
 
@@ -141,6 +144,7 @@ describe('the commands of the other pages', () => {
     const { subject, html } = await PostalMime.parse(await waitForEmail(0));
     expect(subject).toContain('[FIRING:1] HelloTocsin');
     expect(html).toContain('Prometheus is connected to Tocsin');
+    expect(html).toContain(`href="http://${newReader.notifier}/`);
     expect((await PostalMime.parse(await waitForEmail(1))).subject).toContain('[RESOLVED] HelloTocsin');
   });
 

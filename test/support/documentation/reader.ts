@@ -16,21 +16,22 @@ export const startsServer = (command: string) =>
   /^(\w+=\S+ )?(npm start|(bin\/)?tocsin (standalone|notifier|evaluator|shadow(?! report)))\b/.test(command);
 
 /**
- * Someone who follows pages of the documentation, with a home directory and a copy of the repository. One terminal runs
- * Tocsin, and a command that starts it stops the one before. The other terminal runs all other commands.
+ * Someone who follows pages of the documentation, with a home directory and a copy of the repository. A command that starts
+ * Tocsin stops the servers whose ports it needs. Another terminal runs all other commands.
  */
 export class Reader {
   readonly home = new TempDirectory();
-  /** What the first terminal runs. */
+  /** The command that last started a server. */
   serverCommand = '';
   private directory = this.home.file('tocsin');
   /** The `export` commands so far, which each later shell repeats. */
   private exports = '';
   private server: RunningProcess | null = null;
+  private readonly serversByAddress = new Map<string, RunningProcess>();
 
   private constructor(
     private readonly standIns: readonly StandIn[],
-    private readonly notifier: string,
+    readonly notifier: string,
     private readonly evaluator: string,
   ) {
     mkdirSync(join(this.directory, 'bin'), { recursive: true });
@@ -82,17 +83,25 @@ export class Reader {
   }
 
   async stop(): Promise<void> {
-    await this.server?.stop(30_000);
+    await this.stopServers([this.evaluator, this.notifier]);
     await this.home.stop();
   }
 
+  private async stopServers(addresses: readonly string[]): Promise<void> {
+    for (const address of addresses) {
+      const server = this.serversByAddress.get(address);
+      if (server?.hasEnded === false) await server.stop(30_000);
+    }
+  }
+
   private async startServer(command: string): Promise<void> {
-    await this.server?.stop(30_000);
     // Checking packages and build once is enough.
     const isFirst = this.server === null;
     this.serverCommand = command;
     const hasNotifier = !command.includes('tocsin evaluator');
     const hasEvaluator = !/tocsin (notifier|shadow)/.test(command);
+    const addresses = [...(hasEvaluator ? [this.evaluator] : []), ...(hasNotifier ? [this.notifier] : [])];
+    await this.stopServers(addresses);
     // With `exec`, signals reach the server. npm would not pass them on.
     const npmStart = isFirst ? `sh ${ROOT}scripts/start.sh` : 'tocsin quickstart';
     const line = command.replace(/^npm start( --)?/, npmStart);
@@ -103,7 +112,8 @@ export class Reader {
       // `npm start` would use the directory of the real repository.
       ...(line === command ? {} : { TOCSIN_STORAGE_PATH: join(this.directory, 'data') }),
     }));
-    for (const address of [...(hasNotifier ? [this.notifier] : []), ...(hasEvaluator ? [this.evaluator] : [])]) {
+    for (const address of addresses) this.serversByAddress.set(address, server);
+    for (const address of addresses) {
       await waitFor(
         () => `${command}\nto be ready; it printed:\n${server.tail()}`,
         async () => server.hasEnded || (await fetch(`http://${address}/-/ready`)).ok,

@@ -21,23 +21,15 @@ export interface Surroundings {
 const NODE_METRICS = 'node_filesystem_avail_bytes{mountpoint="/"} 60\nnode_filesystem_size_bytes{mountpoint="/"} 100\n';
 
 export async function startSurroundings(started: Started): Promise<Surroundings> {
-  const emails: string[] = [];
-  const [web, smtp, prometheus, sentinel] = [await freePort(), await freePort(), await freePort(), await freePort()];
+  const [web, prometheus, sentinel] = [await freePort(), await freePort(), await freePort()];
 
   // This server stands in for a node exporter, ntfy, and every other receiver that takes HTTP.
   const webServer = createServer(({ url }, response) => {
     if (url === '/') response.setHeader('content-type', 'application/json').end('{"id":"1","event":"message"}');
     else response.setHeader('content-type', 'text/plain').end(url === '/metrics' ? NODE_METRICS : 'ok');
   }).listen(web, '127.0.0.1');
-  const mailServer = new SMTPServer({
-    disabledCommands: ['STARTTLS'],
-    disableReverseLookup: true,
-    authOptional: true,
-    onAuth: ({ username }, _, done) => done(null, { user: username }),
-    onData: (stream, _, done) => void text(stream).then((email) => done(void emails.push(email))),
-  });
-  mailServer.listen(smtp, '127.0.0.1');
-  await started.add({ stop: async () => [webServer.close(), mailServer.close()] });
+  await started.add({ stop: async () => webServer.close() });
+  const mail = await startMailServer(started);
 
   const redis = new URL((await started.add(startOwnRedis(['--requirepass', 'PASSWORD']))).url).port;
   const directory = await started.add(new TempDirectory());
@@ -72,7 +64,7 @@ export async function startSurroundings(started: Started): Promise<Surroundings>
     [/localhost:9100/g, `127.0.0.1:${web}`],
     [/https:\/\/(hooks\.slack\.com|hooks\.example\.com|hc-ping\.com)/g, `http://127.0.0.1:${web}`],
     ['  smtp_from: alerts@example.com\n', `  smtp_from: alerts@example.com\n  ntfy_api_url: http://127.0.0.1:${web}\n`],
-    ['smtp.example.com:587', `127.0.0.1:${smtp}\n  smtp_require_tls: false`],
+    ...mail.standIns,
     [/(localhost|prometheus):9090|victoria-metrics:8428/g, `127.0.0.1:${prometheus}`],
     ['https://tocsin.example.org', 'http://localhost'],
     ['tocsin-1:6379', `127.0.0.1:${redis}`],
@@ -85,7 +77,23 @@ export async function startSurroundings(started: Started): Promise<Surroundings>
     ['_interval: 15s', '_interval: 2s'],
     ['route:\n  receiver: me\n', 'route:\n  receiver: me\n  group_wait: 1s\n  group_interval: 3s\n'],
   ];
-  return { standIns, emails };
+  return { standIns, emails: mail.emails };
+}
+
+/** Starts the mail server that stands in for `smtp.example.com`. */
+export async function startMailServer(started: Started): Promise<Surroundings> {
+  const emails: string[] = [];
+  const smtp = await freePort();
+  const mailServer = new SMTPServer({
+    disabledCommands: ['STARTTLS'],
+    disableReverseLookup: true,
+    authOptional: true,
+    onAuth: ({ username }, _, done) => done(null, { user: username }),
+    onData: (stream, _, done) => void text(stream).then((email) => done(void emails.push(email))),
+  });
+  mailServer.listen(smtp, '127.0.0.1');
+  await started.add({ stop: async () => mailServer.close() });
+  return { standIns: [['smtp.example.com:587', `127.0.0.1:${smtp}\n  smtp_require_tls: false`]], emails };
 }
 
 /** Returns the week that the guide backtests. Only the disk of `db1` was really a problem. */
