@@ -1,7 +1,5 @@
 # `tocsin demo` simulates a company with a Kubernetes cluster. Nothing leaves the machine: the demo is the proxy for all hosts.
 global:
-  # Slack gets Tocsin's messages instead of Alertmanager's.
-  template_language: handlebars
   http_config: { proxy_url: DEMO_PROXY }
   slack_api_url: http://slack.example.org/hook
   # The demo plays a whole day in seconds, so nothing may wait for the limits of ntfy and phones.

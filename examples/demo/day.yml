@@ -2,6 +2,7 @@
 #
 # `values` gives the value at certain times. It changes linearly between them, and is constant before the first and after the last.
 # `noise` is the random variation, as a fraction of the value. `each` creates one series for each value of a label.
+# A target's `labels` are those in prometheus.yml. Each series gets the ones that it doesn't have itself.
 targets:
   - job: apiserver
     instance: apiserver:6443
@@ -12,7 +13,13 @@ targets:
         noise: 0.15
 
   - job: kubelet
-    instance: worker-2:10250
+    instance: 10.0.0.12:10250
+    labels:
+      endpoint: https-metrics
+      metrics_path: /metrics
+      namespace: kube-system
+      node: worker-2
+      service: kps-kubelet
     series:
       - name: kubelet_volume_available_ratio
         labels: { namespace: payments, team: payments, persistentvolumeclaim: data-postgres-0 }
@@ -29,16 +36,22 @@ targets:
               loki-0,
               tempo-0,
               thanos-query-5c7d9f8b6-k2x9d,
-              kube-state-metrics-7d6b5f4c8-p8m4z,
+              kps-kube-state-metrics-7d6b5f4c8-p8m4z,
               probe-exporter-8f6c5d7b9-n5q7r,
               log-agent-x7k2m,
-              node-exporter-b4n9w,
+              kps-prometheus-node-exporter-b4n9w,
             ]
         values: { 364: 0.08, 362: 0.37 }
         noise: 0.2
 
   - job: kube-state-metrics
-    instance: kube-state-metrics:8080
+    instance: 10.42.1.28:8080
+    labels:
+      container: kube-state-metrics
+      endpoint: http
+      namespace: monitoring
+      pod: kps-kube-state-metrics-7d6b5f4c8-p8m4z
+      service: kps-kube-state-metrics
     series:
       - name: kube_node_status_ready
         labels: { team: platform, node: worker-7 }
@@ -137,18 +150,36 @@ targets:
 
   - job: node-exporter
     instance: worker-2:9100
+    labels:
+      container: node-exporter
+      endpoint: http-metrics
+      namespace: monitoring
+      pod: kps-prometheus-node-exporter-b4n9w
+      service: kps-prometheus-node-exporter
     series:
       - name: node_filesystem_avail_percent
         labels: { team: platform, node: worker-2, mountpoint: /var/lib/containerd }
         values: { 1440: 61, 0: 58 }
   - job: node-exporter
     instance: worker-5:9100
+    labels:
+      container: node-exporter
+      endpoint: http-metrics
+      namespace: monitoring
+      pod: kps-prometheus-node-exporter-k4d9z
+      service: kps-prometheus-node-exporter
     series:
       - name: node_filesystem_avail_percent
         labels: { team: platform, node: worker-5, mountpoint: /var/lib/containerd }
         values: { 1440: 47, 0: 43 }
   - job: node-exporter
     instance: worker-7:9100
+    labels:
+      container: node-exporter
+      endpoint: http-metrics
+      namespace: monitoring
+      pod: kps-prometheus-node-exporter-x7k2p
+      service: kps-prometheus-node-exporter
     downSince: 14
     series:
       - name: node_filesystem_avail_percent

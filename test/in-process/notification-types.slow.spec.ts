@@ -60,7 +60,7 @@ interface Fingerprinted {
 const COLOR = /"(?:color|themeColor)":"?([#\w]+)/;
 const TITLE = /\[(?:FIRING|RESOLVED|ACKNOWLEDGED|UNKNOWN)/;
 const STATE = /🔴|Acknowledged|Resolved(?=: Disk)|No data/;
-const BEGINNING = /Alerts Firing|Alerts Resolved|Acknowledged by bob|Unknown\./;
+const WORDING = /Acknowledged|Resolved(?=: Disk)|No data|[Ff]iring/;
 
 /** What to look for in the requests of each row of the table. */
 const SIGNS: Readonly<Record<string, readonly RegExp[]>> = {
@@ -70,14 +70,14 @@ const SIGNS: Readonly<Record<string, readonly RegExp[]>> = {
   incidentio: [/"status":"(\w+)/, /"(acknowledgement)"/],
   jira: [/^POST \S+\/(issue|comment|transitions) /, /^PUT/, /Acknowledged by bob/],
   slack: [COLOR, /<!channel>/],
-  'slack-app': [/chat\.(\w+)/, COLOR, TITLE],
+  'slack-app': [/chat\.(\w+)/, COLOR, WORDING],
   msteams: [COLOR],
   msteamsv2: [COLOR],
   discord: [COLOR, /@everyone/, /"(flags)":4096/],
   mattermost: [COLOR, /@channel/, /"priority":"(\w+)/],
   rocketchat: [COLOR],
-  webex: [BEGINNING],
-  wechat: [BEGINNING],
+  webex: [WORDING],
+  wechat: [WORDING],
   dingtalk: [STATE, /carol/],
   feishu: [/"template":"(\w+)/, /carol/],
   wecom: [STATE, /carol/],
@@ -143,14 +143,14 @@ describe('what arrives at each service', () => {
         "incidentio: firing | firing | firing acknowledgement | firing | resolved | firing",
         "jira: issue | PUT | PUT Acknowledged by bob | PUT | PUT transitions | comment",
         "slack: danger <!channel> | danger <!channel> | #439fe0 | danger <!channel> | good <!channel> | #808080",
-        "slack-app: postMessage danger FIRING | update danger FIRING | update #439fe0 FIRING | postMessage danger FIRING | update good RESOLVED | update #808080 UNKNOWN",
+        "slack-app: postMessage danger Firing | update danger firing | update #439fe0 Acknowledged | postMessage danger firing | update good Resolved | update #808080 No data",
         "msteams: 8C1A1A | 8C1A1A | 439FE0 | 8C1A1A | 2DC72D | 808080",
         "msteamsv2: Attention | Attention | Accent | Attention | Good | Default",
         "discord: 10038562 @everyone | 10038562 @everyone | 4431840 flags | 10038562 @everyone | 3066993 @everyone | 8421504",
         "mattermost: danger @channel urgent | danger @channel urgent | #439fe0 | danger @channel urgent | good @channel urgent | #808080",
         "rocketchat: red | red | #439fe0 | red | green | #808080",
-        "webex: Alerts Firing | Alerts Firing | Acknowledged by bob | Alerts Firing | Alerts Resolved | Unknown.",
-        "wechat: Alerts Firing | Alerts Firing | Acknowledged by bob | Alerts Firing | Alerts Resolved | Unknown.",
+        "webex: Firing | firing | Acknowledged | firing | Resolved | No data",
+        "wechat: Firing | firing | Acknowledged | firing | Resolved | No data",
         "dingtalk: 🔴 carol | 🔴 carol | Acknowledged | 🔴 carol | Resolved | No data",
         "feishu: red carol | red carol | blue | red carol | green | grey",
         "wecom: 🔴 carol | 🔴 carol | Acknowledged | 🔴 carol | Resolved | No data",

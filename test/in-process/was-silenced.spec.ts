@@ -35,7 +35,7 @@ describe('the first notification after a silence', () => {
 
   it('names the alert if others in the group were not silenced', async () => {
     const bodies = await fireDuringSilence(await NotifierRun.start(started, config), ['A', 'B']);
-    expect(bodies.map((body) => body.includes(`${NOTE} (A; time zone: ${ZONE})`))).toEqual([false, true, false]);
+    expect(bodies.map((body) => body.includes(`${NOTE} (A db; time zone: ${ZONE})`))).toEqual([false, true, false]);
   });
 
   it('says nothing about an alert that began to fire after the silence', async () => {

@@ -6,10 +6,13 @@ const STATE = {
   job: 'kube-state-metrics',
   instance: '10.42.0.17:8080',
   endpoint: 'http',
-  service: 'kube-state-metrics',
+  service: 'kps-kube-state-metrics',
+  namespace: 'monitoring',
+  pod: 'kps-kube-state-metrics-6d9f7c5b8-x2x7q',
+  container: 'kube-state-metrics',
 };
 
-/** Some 300 alerts as kube-prometheus sends them, among them the longest names and one without a summary. */
+/** Some 300 alerts as kube-prometheus-stack sends them, among them the longest names and one without a summary. */
 export function kubernetesAlerts(nowMs: number) {
   let count = 0;
   const alert = (alertname: string, severity: string, summary: string, labels: Labels) => ({
@@ -49,7 +52,15 @@ export function kubernetesAlerts(nowMs: number) {
         ]),
       ];
     });
-  const exporter = { job: 'node-exporter', namespace: 'monitoring', pod: 'node-exporter-x7k2p', instance: 'worker-7' };
+  const exporter = {
+    job: 'node-exporter',
+    namespace: 'monitoring',
+    pod: 'kps-prometheus-node-exporter-x7k2p',
+    service: 'kps-prometheus-node-exporter',
+    container: 'node-exporter',
+    endpoint: 'http-metrics',
+    instance: 'worker-7',
+  };
   const prometheus = { job: 'prometheus-k8s', namespace: 'monitoring', pod: 'prometheus-k8s-0' };
   return [
     alert('KubeAPIErrorBudgetBurn', 'critical', 'Too many Kubernetes API requests fail.', {

@@ -38,7 +38,7 @@ receivers: [{ name: team, slack_configs: [{ channel: C1 }], telegram_configs: [{
     );
     await waitFor('the notifications', () => slack.messages.length === 4 && telegram.messages.length === 4);
     const pressInSlack = async (alertname: string) => {
-      const message = slack.messages.find(({ attachments }) => attachments[0]?.title.includes(`] ${alertname}`));
+      const message = slack.messages.find(({ attachments }) => attachments[0]?.title.split(' ').includes(alertname));
       return (await slack.press(message!, 'Acknowledge', { id: 'U9', name: 'carol' })).shown;
     };
     for (const alertname of ['A', 'B']) expect(await pressInSlack(alertname)).toMatch(/^Acknowledged by carol/);

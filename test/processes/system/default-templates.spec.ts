@@ -69,12 +69,7 @@ function configOf({ sink, smtp, caFile }: { sink: HttpPeer; smtp: SmtpPeer; caFi
     const all = Object.fromEntries(
       sections.map(([key, list]) => [key, key === 'slack_configs' ? [...list, custom] : list]),
     );
-    // Without `html`, Tocsin would send its own body.
-    const email = {
-      to: `to-${index}@example.test`,
-      send_resolved: true,
-      html: '{{ template "email.default.html" . }}',
-    };
+    const email = { to: `to-${index}@example.test`, send_resolved: true };
     return { name: `team.${index}`, ...all, email_configs: [email] };
   });
   return JSON.stringify({
@@ -192,7 +187,10 @@ beforeAll(async () => {
   const flags = ['--web.external-url=http://alerts.test/am/', '--web.route-prefix=/', '--log.level=debug'];
   [theirs, ours] = await Promise.all([
     NotifierUnderTest.start((config) => Alertmanager.start(config, flags), authority),
-    NotifierUnderTest.start((config) => startNotifier({ config, flags }), authority),
+    NotifierUnderTest.start(
+      (config) => startNotifier({ config, flags: [...flags, '--receiver.alertmanager-messages'] }),
+      authority,
+    ),
   ]);
   const nowMs = Date.now();
   const alerts = indexed.flatMap((group, index) => alertsOf(group, index, nowMs));

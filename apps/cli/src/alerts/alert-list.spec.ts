@@ -50,11 +50,11 @@ describe('tocsin alert list', () => {
   });
 
   it('adds the labels that tell alerts on the same target apart, even for an Alertmanager', async () => {
-    const alerts = ['q10', 'q9'].map((queue) => alert('Backlog', { queue, job: 'mq' }));
-    notifier.responses = { [ACTIVE]: [...alerts, alert('Backlog', { instance: 'db2', queue: 'q1' })] };
+    const alerts = ['q10', 'q9'].map((shard) => alert('Backlog', { shard, job: 'mq' }));
+    notifier.responses = { [ACTIVE]: [...alerts, alert('Backlog', { instance: 'db2', shard: 'q1' })] };
     const { code, out, err } = await notifier.tocsin('alert');
     expect([code, err]).toEqual([0, '']);
-    expect(out.match(/db\d( \S+)*/g)).toEqual(['db1 queue=q9', 'db1 queue=q10', 'db2']);
+    expect(out.match(/db\d( \S+)*/g)).toEqual(['db1 shard=q9', 'db1 shard=q10', 'db2']);
   });
 
   it('tells apart alerts that differ only at the end of a long label', async () => {

@@ -5,7 +5,7 @@ import { NO_DATA } from '@tocsin/labels/alert';
 import { type AlertWithState, compareUrgency, createStateLookup, type ListedAlert } from '@tocsin/labels/alert-urgency';
 import { labelValue, readAlertName } from '@tocsin/labels/label-set';
 import { formatMatcher } from '@tocsin/labels/matchers/matcher';
-import { getAlertTarget } from '@tocsin/notifier/formatting';
+import { getAlertTarget } from '@tocsin/labels/naming/alert-target';
 import { callNotifier } from '../client/call-api';
 import { parseMatcherArguments } from '../command-line/arguments';
 import { type RunCommand, UsageError } from '../command-line/command';
@@ -67,8 +67,8 @@ function formatAlerts(alerts: readonly AlertWithState[], nowMs: number, width: n
 
 /** Returns each alert's name and target. If alerts would look the same, the target includes the labels that differ. */
 function nameAlerts(alerts: readonly AlertWithState[]): { alert: AlertWithState; name: string; target: string }[] {
-  const alertsByAppearance = Map.groupBy(alerts, ({ labels }) =>
-    JSON.stringify([labelValue(labels, 'severity'), readAlertName(labels), getAlertTarget(labels)]),
+  const alertsByAppearance = Map.groupBy(alerts, ({ labels, annotations }) =>
+    JSON.stringify([labelValue(labels, 'severity'), readAlertName(labels), getAlertTarget({ labels, annotations })]),
   );
   return [...alertsByAppearance.values()].flatMap((similar) => {
     const first = similar[0]?.labels ?? {};
@@ -77,7 +77,7 @@ function nameAlerts(alerts: readonly AlertWithState[]): { alert: AlertWithState;
     );
     return similar.map((alert) => {
       const own = Object.entries(alert.labels).filter(([name]) => !shared.has(name));
-      const parts = [getAlertTarget(alert.labels), ...own.map(([name, value]) => `${name}=${value}`)];
+      const parts = [getAlertTarget(alert), ...own.map(([name, value]) => `${name}=${value}`)];
       return { alert, name: readAlertName(alert.labels), target: joinNonEmpty(parts, ' ') };
     });
   });

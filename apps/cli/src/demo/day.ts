@@ -21,6 +21,7 @@ export interface PastAlert {
 interface Target {
   readonly job: string;
   readonly instance: string;
+  readonly labels?: Labels;
   readonly downSince?: number;
   readonly series: readonly Series[];
 }
@@ -58,17 +59,21 @@ export function renderScrapeResponse({ series, downSince = -Infinity }: Target, 
 
 /** Returns the samples that a scrape at `ago` minutes before the start would have stored, including `up`. */
 export function buildScrapedSamples(
-  { job, instance, series, downSince = -Infinity }: Target,
+  { job, instance, labels: added, series, downSince = -Infinity }: Target,
   ago: number,
   atMs: number,
 ): RuleSample[] {
   const isUp = ago > downSince;
   const samples = series.flatMap((one) =>
     interpolateSamples(one, ago).map(([labels, value]): RuleSample => {
-      return { labels: { __name__: one.name, job, instance, ...labels }, value: isUp ? value : 'stale', atMs };
+      return {
+        labels: { __name__: one.name, job, instance, ...added, ...labels },
+        value: isUp ? value : 'stale',
+        atMs,
+      };
     }),
   );
-  return [{ labels: { __name__: 'up', job, instance }, value: Number(isUp), atMs }, ...samples];
+  return [{ labels: { __name__: 'up', job, instance, ...added }, value: Number(isUp), atMs }, ...samples];
 }
 
 function interpolateSamples({ labels, each = {}, values, noise = 0 }: Series, ago: number): [Labels, number][] {

@@ -49,7 +49,7 @@ export const previewTemplates: RunCommand = async (flags, [receiver], console) =
       sections.push(`# ${key}\nSends nothing, because send_resolved is false.\n`);
       continue;
     }
-    const result = await previewMessage(receiver, integration, notification, config.templates, outgoing);
+    const result = await previewMessage(receiver, integration, notification, config, outgoing);
     const htmlFile = join(flags.text('html.directory'), `preview-${key.replace(/[^\p{L}\p{N}_.]+/gu, '-')}.html`);
     if (result.ok) sections.push(`# ${key}\n${await presentMessage(result.preview, htmlFile)}`);
     else errors.push(`${key}: ${result.error}`);

@@ -13,13 +13,17 @@ export function localConfigFlag(help: string): Flag {
 }
 
 /** The flags that affect how alertmanager.yml is loaded. */
-export const CONFIG_FLAGS: readonly [Flag, Flag, Flag] = [
+export const CONFIG_FLAGS: readonly [Flag, Flag, ...Flag[]] = [
   text('extensions.file', 'PATH', 'File with Tocsin-specific settings to merge into alertmanager.yml.'),
   text('oncall.file', 'PATH', 'File with people, schedules, and escalation policies.'),
   optIn('config.expand-env', 'Replace ${NAME} and %{NAME} in the configuration with environment variables.'),
+  optIn(
+    'receiver.alertmanager-messages',
+    "Send Alertmanager's default messages instead of Tocsin's, in receivers that use Go templates.",
+  ),
 ];
 
-const [EXTENSIONS_FILE, ONCALL_FILE, EXPAND_ENV] = CONFIG_FLAGS;
+const [EXTENSIONS_FILE, ONCALL_FILE, ...OTHER_CONFIG_FLAGS] = CONFIG_FLAGS;
 
 /**
  * `CONFIG_FLAGS` for commands that load a configuration locally. The file flags ignore their environment variables,
@@ -28,17 +32,18 @@ const [EXTENSIONS_FILE, ONCALL_FILE, EXPAND_ENV] = CONFIG_FLAGS;
 export const LOCAL_CONFIG_FLAGS: readonly Flag[] = [
   { ...EXTENSIONS_FILE, isCommandLineOnly: true },
   { ...ONCALL_FILE, isCommandLineOnly: true },
-  EXPAND_ENV,
+  ...OTHER_CONFIG_FLAGS,
 ];
 
 /** Reads the values of `CONFIG_FLAGS`. */
 export function readConfigOptions(
   flags: FlagValues,
-): Required<Pick<ConfigOptions, 'extensionsFile' | 'onCallFile' | 'variables'>> {
+): Required<Pick<ConfigOptions, 'extensionsFile' | 'onCallFile' | 'variables' | 'usesAlertmanagerMessages'>> {
   return {
     extensionsFile: flags.text('extensions.file') || null,
     onCallFile: flags.text('oncall.file') || null,
     variables: flags.isOn('config.expand-env') ? process.env : null,
+    usesAlertmanagerMessages: flags.isOn('receiver.alertmanager-messages'),
   };
 }
 

@@ -22,7 +22,7 @@ export async function buildIntegrations(
   config: NotifierConfig,
   outgoing: OutgoingContext,
 ): Promise<IntegrationRegistry> {
-  const { receivers, routes, escalationPolicies, schedules, templates } = config;
+  const { receivers, routes, escalationPolicies, schedules } = config;
   const used = new Set([...routes.byId.values()].map(({ receiver }) => receiver));
   for (const name of [...escalationPolicies.values()].flatMap(listStepTargets)) used.add(name);
   for (const name of schedules.flatMap(listSchedulePeople)) used.add(name);
@@ -31,7 +31,7 @@ export async function buildIntegrations(
   const unusable = new Map<string, string>();
   for (const { name, integrations } of receivers) {
     for (const integration of integrations) {
-      const context = { ...outgoing, ...(await loadEngines(integration, templates, config.people.includes(name))) };
+      const context = { ...outgoing, ...(await loadEngines(integration, config, config.people.includes(name))) };
       const { kind, index } = integration;
       const sender = await importSender(kind);
       try {

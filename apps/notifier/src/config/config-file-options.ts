@@ -12,6 +12,8 @@ export abstract class ConfigFileOptions extends OnCallOptions {
   /** The environment variables that these files can use. Null if none are replaced. Source: `--config.expand-env`. */
   abstract readonly variables: Variables | null;
   abstract readonly matcherMode: MatcherMode;
+  /** Source: `--receiver.alertmanager-messages`. See `MessageConfig`. */
+  abstract readonly usesAlertmanagerMessages?: boolean;
   /** Changes the text of these files before it is parsed. */
   abstract readonly editConfig?: (text: string) => string;
   /** The source that a shadow uses instead of the usual one, so that no sender or tracer is created. */

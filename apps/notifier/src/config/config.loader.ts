@@ -29,6 +29,8 @@ export type LoadedConfig =
 /** How an `alertmanager.yml` is read. */
 export interface ConfigOptions extends ConfigParseOptions {
   readonly matcherMode: MatcherMode;
+  /** Defaults to false. See `MessageConfig`. */
+  readonly usesAlertmanagerMessages?: boolean;
   /** Transforms the text of the files before it is parsed. By default, the text is unchanged. */
   readonly editConfig?: (text: string) => string;
   /** Whether the file will be deployed on another machine, so that the files it refers to may be missing here. */
@@ -119,7 +121,13 @@ export async function loadConfigs(
 
 /** Validates and compiles a configuration. `text` already has the on-call file and the extensions appended. */
 async function readTexts(text: string, directory: string, options: ConfigOptions): Promise<LoadedConfig> {
-  const { matcherMode, variables = null, isForOtherMachine = false, isPart = false } = options;
+  const {
+    matcherMode,
+    variables = null,
+    isForOtherMachine = false,
+    isPart = false,
+    usesAlertmanagerMessages = false,
+  } = options;
   const checked = await runInSlices(checkConfig(text, matcherMode, options));
   if (!checked.ok) return checked;
   const { document, warnings } = checked;
@@ -154,7 +162,7 @@ async function readTexts(text: string, directory: string, options: ConfigOptions
     ...lintLostPolicies(config, document),
     ...(await runInSlices(lintSchedules(config, document, nowMs))),
   ].sort(comparePositions);
-  return { ok: true, config: { ...config, lint }, warnings };
+  return { ok: true, config: { ...config, lint, usesAlertmanagerMessages }, warnings };
 }
 
 function usesHandlebars({ global, receivers }: ConfigFile): boolean {

@@ -1,3 +1,2 @@
 // Formats what the API returns. Everyday commands such as `tocsin oncall` load this file, so keep it light.
-export { getAlertTarget } from '../receivers/templates/alert-texts';
 export { getZone } from '../suppression/time-intervals/time-interval';

@@ -3,6 +3,7 @@ import { indexBy } from '@tocsin/common/collections';
 import { Secret } from '@tocsin/config/secret';
 import { excerpt } from '@tocsin/http/client/http-result';
 import { redact } from '@tocsin/http/client/redact';
+import { type MessageConfig, usesMessage } from './default-message';
 import type { DeliveryOutcome } from './delivery';
 import type { Integration, Notification, OnRequest, OnResponse } from './integration';
 import { describeIntegration, type IntegrationConfig, type SenderCode, settings } from './integration-kinds';
@@ -11,12 +12,10 @@ import { HttpSender } from './sending/http.sender';
 import { listActionTokens } from './sending/redact-request';
 import { type Attempt, type IntegrationContext, NotSent, rejected } from './sending/sender';
 import type { KindTraits } from './settings/integration-settings.schema';
-import { DefaultText } from './templates/default-text';
 import { buildAcknowledgedMessage, type FallbackMessage, buildNoDataMessage } from './templates/fallback-message';
 import { NotificationFacts } from './templates/notification-facts';
 import { withHandlebars } from './templates/open-templates.loader';
 import { renderMessage } from './templates/rendering';
-import type { TemplateLibrary } from './templates/templates';
 
 /**
  * The length at which errors are truncated. Tocsin stores and displays errors, and an error can contain a receiver's
@@ -85,18 +84,12 @@ export function buildIntegration(
 
 /** Returns the template engines of an integration. It loads Handlebars only if Tocsin's own message may be sent. */
 export async function loadEngines(
-  { kind, config }: IntegrationConfig,
-  library: TemplateLibrary,
+  integration: IntegrationConfig,
+  config: MessageConfig,
   isForPerson: boolean,
 ): Promise<Pick<IntegrationContext, 'templates' | 'library'>> {
-  const defaults = Object.values(config).filter((value) => value instanceof DefaultText);
-  const isEmptyEmail = kind === 'email' && config.html === '' && config.text === '';
-  const isNeeded =
-    isEmptyEmail ||
-    isForPerson ||
-    config.templateLanguage === 'handlebars' ||
-    defaults.some(({ receivers }) => receivers === 'all');
-  return { templates: library[config.templateLanguage], library: isNeeded ? await withHandlebars(library) : undefined };
+  const library = usesMessage(integration, config, isForPerson) ? await withHandlebars(config.templates) : undefined;
+  return { templates: config.templates[integration.config.templateLanguage], library };
 }
 
 /** Returns whether an integration is notified as if no one had acknowledged anything. */

@@ -50,6 +50,27 @@ const lost = { annotations: { tocsin_no_data: 'target db1:9100 is down' } };
 const acknowledgement = { by: 'alice', atMs: END_MS, note: 'deleting old backups', untilMs: null };
 const page = { isForPerson: true, loudness: 'page', why: 'You are on call for db.', links } as const;
 
+/** Returns an alert about a node, with the labels that kube-prometheus-stack adds. */
+const aNode = (alertname: string, node: string, problem: string, cluster = 'prod-eu') =>
+  anAlert(
+    {
+      alertname,
+      node,
+      cluster,
+      severity: 'warning',
+      job: 'kube-state-metrics',
+      instance: '10.42.1.28:8080',
+      namespace: 'monitoring',
+      pod: 'kps-kube-state-metrics-6d9f7c5b8-x2x7q',
+      service: 'kps-kube-state-metrics',
+      container: 'kube-state-metrics',
+      endpoint: 'http',
+    },
+    { summary: `Node is ${problem}.`, description: `${node} has been ${problem} for 15 minutes.` },
+  );
+const notReady = aNode('KubeNodeNotReady', 'worker-3', 'not ready');
+const byNamespace = { groupLabels: { namespace: 'monitoring' } };
+
 const SITUATIONS = {
   page: about([disk], page),
   changed: about([...workers, ended, aPod('api-1'), aPod('api-2')], following(workers, 'new alerts added')),
@@ -62,6 +83,8 @@ const SITUATIONS = {
   'no shared place': about(
     ['a', 'b'].map((host) => anAlert({ alertname: 'Down', host }, { summary: `${host} is down` })),
   ),
+  'a dead node': about([notReady, aNode('KubeNodeUnreachable', 'worker-3', 'unreachable')], byNamespace),
+  'two clusters': about([notReady, aNode('KubeNodeNotReady', 'worker-1', 'not ready', 'staging')], byNamespace),
   'only a name': about([anAlert({ alertname: 'BackupFailed' })]),
   'old, with an unknown severity': about([anAlert({ alertname: 'A', severity: 'resolved' }, {}, { startsAtMs: 1e12 })]),
   'after a silence': about([disk], { wasSilenced: 'Was silenced until 03:20 by bob' }),
@@ -91,7 +114,10 @@ interface Setup {
   readonly entry?: object;
   readonly language?: TemplateLanguage;
   readonly library?: TemplateLibrary;
+  readonly usesAlertmanagerMessages?: boolean;
 }
+
+const WITH_FLAG: Setup = { language: 'go', usesAlertmanagerMessages: true };
 
 const peer = peerForTests();
 const hook = (url: string) => ({ webhook_url: url });
@@ -117,10 +143,16 @@ const SERVICES = Object.keys(ENTRIES) as Service[];
 
 /** Sends a notification, and returns the texts of the request by the name of their innermost field. */
 async function send(kind: Service, notification: Notification, setup: Setup = {}) {
-  const { language = 'handlebars', library = builtIn } = setup;
+  const { language = 'handlebars', library = builtIn, usesAlertmanagerMessages = false } = setup;
   peer.answer = (_, response) => response.end('{"ok":true,"success":true,"errcode":0,"code":0,"access_token":"t"}');
   const entry = { ...ENTRIES[kind](peer.origin()), ...setup.entry };
-  const context = { templates: library[language], library };
+  const context = {
+    templates: library[language],
+    library,
+    global: { template_language: language },
+    isForPerson: notification.isForPerson === true,
+    usesAlertmanagerMessages,
+  };
   const integration =
     kind === 'pushover'
       ? builtWithSender(kind, entry, (config, attempt) => sendToPushover(config, attempt, peer.origin()), context)
@@ -167,14 +199,20 @@ describe("Tocsin's message", () => {
   });
 
   it.each(SERVICES)('pages a person in %s with the problem and the actions', async (kind) => {
-    const { fields } = await send(kind, SITUATIONS.page, { language: 'go' });
+    const { fields } = await send(kind, SITUATIONS.page, WITH_FLAG);
     for (const fact of ['Critical: DiskFull on db1 /var', 'Only 4% free', RUNBOOK, links.acknowledge, page.why]) {
       expect(JSON.stringify(fields)).toContain(fact);
     }
   });
 
-  it.each(SERVICES)('reaches a plain %s receiver only if Alertmanager has no message for it', async (kind) => {
-    const { body } = await send(kind, about([disk]), { language: 'go' });
+  it.each(SERVICES)('reaches a plain %s receiver, whatever its template language', async (kind) => {
+    const plain = await send(kind, about([disk]), { language: 'go' });
+    expect(plain.body).toMatch(/Only 4% free.*Firing since/s);
+    expect((await send(kind, about([disk]), { usesAlertmanagerMessages: true })).body).toBe(plain.body);
+  });
+
+  it.each(SERVICES)('yields to the flag in %s only if Alertmanager has a message for it', async (kind) => {
+    const { body } = await send(kind, about([disk]), WITH_FLAG);
     expect(body.includes('Firing since')).toBe(['ntfy', 'dingtalk', 'feishu', 'wecom', 'googlechat'].includes(kind));
   });
 
@@ -196,7 +234,7 @@ describe("Tocsin's message", () => {
   ])("is amber for a warning in %s, where Alertmanager's message stays red", async (kind, amber, red) => {
     await send(kind, about(pair));
     expect(peer.requests.at(-1)?.body).toContain(amber);
-    await send(kind, about(pair), { language: 'go' });
+    await send(kind, about(pair), WITH_FLAG);
     expect(peer.requests.at(-1)?.body).toContain(red);
   });
 
@@ -218,10 +256,26 @@ describe("Tocsin's message", () => {
   });
 
   it.each<[Labels, Labels, string]>([
-    [{ job: 'db' }, {}, 'Down in db'],
+    [{ job: 'db' }, {}, 'Down on db'],
+    [{ instance: 'db1', env: 'staging' }, {}, 'Down on db1 in staging'],
+    [{ instance: 'db1', cluster: 'main', env: 'staging' }, {}, 'Down on db1 in main staging'],
+    [{ namespace: 'shop', cluster: 'prod-eu', env: 'prod' }, {}, 'Down in shop prod-eu'],
+    [{ long: '1h', short: '5m' }, { long: '1h', short: '5m' }, 'Down'],
     [{ job: 'db', instance: 'db1', id: '1767' }, { id: '1767' }, 'Down on db1'],
   ])('says where an alert with the labels %j is', async (labels, groupLabels, title) => {
     expect((await send('ntfy', about([anAlert({ alertname: 'Down', ...labels })], { groupLabels }))).title).toBe(title);
+  });
+
+  it.each(SERVICES)('keeps the descriptions of five new alerts in %s, but not of six', async (kind) => {
+    expect((await send(kind, about(workers.slice(0, 5)))).body.match(/restarted 5 times/g)).toHaveLength(5);
+    expect((await send(kind, about(workers.slice(0, 6)))).body).not.toContain('restarted');
+  });
+
+  it('shortens descriptions before it drops an alert', async () => {
+    const alerts = ['a', 'b', 'c', 'd', 'e'].map((host) =>
+      anAlert({ alertname: 'Down', host }, { summary: 'Down', description: `${host} failed. ${'Why? '.repeat(90)}` }),
+    );
+    expect((await send('pushover', about(alerts))).body.match(/failed/g)).toHaveLength(5);
   });
 
   it('is only text in an email whose html is empty', () => {
@@ -237,6 +291,50 @@ describe("Tocsin's message", () => {
 });
 
 describe("the user's templates", () => {
+  it.each<[Service, object]>([
+    ['slack', { title: 'Ours' }],
+    ['slack', { text: '' }],
+    ['slack', { pretext: 'Ours' }],
+    ['slack', { message_text: 'Ours' }],
+    ['slack', { fields: [{ title: 'a', value: 'b' }] }],
+    ['mattermost', { attachments: [{ text: 'Ours' }] }],
+    ['rocketchat', { text: 'Ours' }],
+    ['discord', { content: 'Ours' }],
+    ['msteams', { title: 'Ours' }],
+    ['msteamsv2', { text: 'Ours' }],
+    ['pushover', { title: 'Ours' }],
+  ])("keep all of Alertmanager's defaults in %s with %j", async (kind, entry) => {
+    expect(await send(kind, about(pair), { language: 'go', entry })).toEqual(
+      await send(kind, about(pair), { ...WITH_FLAG, entry }),
+    );
+  });
+
+  it.each(['slack.default.title', 'slack.default.text', 'slack.default.pretext', '__subject'])(
+    "keep all of Alertmanager's defaults if they redefine %s",
+    async (name) => {
+      const library = await compile({ 'a.tmpl': `{{ define "${name}" }}Ours{{ end }}` });
+      expect(await send('slack', about(pair), { language: 'go', library })).toEqual(
+        await send('slack', about(pair), { ...WITH_FLAG, library }),
+      );
+    },
+  );
+
+  it("win one by one if they aren't content", async () => {
+    const library = await compile({
+      'a.tmpl': '{{ define "slack.default.username" }}Ours{{ end }}{{ define "__alertmanagerURL" }}http://a{{ end }}',
+    });
+    const entry = { channel: '#{{ .CommonLabels.namespace }}', color: '#123456' };
+    const { fields } = await send('slack', about(pair), { language: 'go', library, entry });
+    expect(fields).toMatchObject({
+      channel: '#payments',
+      color: '#123456',
+      username: 'Ours',
+      title_link: 'http://a',
+      fallback: expect.stringContaining('A container keeps crashing'),
+      title: 'Warning: PodCrashLooping in payments',
+    });
+  });
+
   it('win if they call a built-in template by name', async () => {
     const { html, text } = email(SITUATIONS.page, { entry: { html: '{{ template "email.default.html" . }}' } });
     for (const part of [html, text]) expect(part).toContain('Sent by Alertmanager');
@@ -289,14 +387,14 @@ describe("the user's templates", () => {
 });
 
 describe('an alert that contains markup', () => {
-  const evil = '<evil> [a](evil) *evil* _evil_ `evil` ~evil~ @evil\n# evil';
+  const evil = '<evil> [a](evil) *evil* _evil_ x`evil` ~evil~ @evil\n# evil';
   const script = 'javascript:evil()';
   const alerts = ['1', '2'].map((id) =>
     anAlert(
-      { alertname: evil + id, instance: evil, severity: `<evil>${id}`, [evil]: evil },
+      { alertname: evil + id, instance: evil, cluster: evil + id, severity: `<evil>${id}`, [evil]: evil },
       {
         summary: evil + id,
-        description: evil,
+        description: id + evil,
         tocsin_no_data: evil + id,
         runbook: script,
         dashboard: 'http://a/"><evil>',
@@ -317,13 +415,32 @@ describe('an alert that contains markup', () => {
   it.each(SERVICES)('adds no formatting, mention, or link in %s', async (kind) => {
     const isHtml = kind === 'telegram' || kind === 'pushover';
     for (const notification of notifications) {
-      const { body, fields } = await send(kind, notification, { entry: kind === 'ntfy' ? { markdown: true } : {} });
+      const { body, fields } = await send(kind, notification, {
+        language: 'go',
+        entry: kind === 'ntfy' ? { markdown: true } : {},
+      });
       expect(body).toMatch(/evil/);
       expect(body.replace(/&filter=[^\s|)]+/g, '')).not.toMatch(isHtml ? /[<@]evil/ : /(?<!\\)[<@*_`~]evil|^# evil/m);
-      // Slack doesn't read Markdown's links.
-      if (!isHtml && kind !== 'slack') expect(body).not.toMatch(/(?<!\\)\]\(evil/);
+      if (!isHtml) expect(body).not.toMatch(/(?<!\\)\]\(evil/);
       expect(JSON.stringify(fields)).not.toContain(script);
     }
+  });
+
+  it.each([
+    ['Run `rm ~/_old/*  && dig @ns1`.', 'Run `rm ~/_old/*  &amp;&amp; dig @ns1`.'],
+    ['`a` *or*\n```b```', '`a` ∗or∗ `b`'],
+    ['`<!channel> <javascript:x|y> @here`', '`&lt;!channel&gt; &lt;javascript:x|y&gt; @\u200bhere`'],
+    ['`open *bold*', "'open ∗bold∗"],
+    ['in` *a* `word', "in' ∗a∗ 'word"],
+    ['`two\n*lines*`', "'two ∗lines∗'"],
+  ])('keeps only the balanced code spans of %j in Slack', async (description, expected) => {
+    const { body } = await send('slack', about([anAlert({ alertname: 'A' }, { summary: 'Down', description })]));
+    expect(body.split('\n')[1]).toBe(expected);
+  });
+
+  it('mentions no one from a code span if Slack links names', async () => {
+    const notification = about([anAlert({ alertname: 'A' }, { summary: 'Ask `@alice`' })]);
+    expect((await send('slack', notification, { entry: { link_names: true } })).body).toContain('`@\u200balice`');
   });
 
   it.each(notifications)('adds no tag or link to an email', (notification) => {

@@ -23,6 +23,11 @@ describe('the row of an alert', () => {
       [{ ...STATE, pod: 'api-0', uid: '1', summary: 'Down.' }],
       'A · web | api-0 | Down.',
     ],
+    [
+      'has the node, not the pod and namespace of its exporter',
+      [{ ...STATE, pod: 'kps-kube-state-metrics-x2x7q', node: 'n7', env: 'staging' }],
+      'A · staging · n7',
+    ],
     ['has the job if only a namespace is named', [{ namespace: 'web', job: 'api', instance: 'x:1' }], 'A · web | api'],
     ['has the instance if nothing else names it', [{ instance: 'db1', job: 'node', team: 'db' }], 'A · db1'],
     [
@@ -66,7 +71,7 @@ describe('the row of an alert', () => {
     [
       'begins with the label that differs most',
       ['1', '2', '3'].map((shard) => ({ a: 'x', shard })),
-      'A | shard 1 | a x',
+      'A | shard 1 · a x',
     ],
   ])('%s', (_, labels, expected) => {
     const alerts = alertsOf([...labels, OTHER]);

@@ -1,15 +1,24 @@
+import type { HistoryRow } from '@tocsin/api/timeline';
 import { countEach, getOrAdd, unique } from '@tocsin/common/collections';
 import { ascending } from '@tocsin/common/order';
+import { filterEntries } from '@tocsin/common/records';
 import { readAlertName, type Labels } from '@tocsin/labels/label-set';
+import { type DescribedAlert, DESCRIPTION_ANNOTATIONS } from '@tocsin/labels/naming/alert-hints';
+import { type AlertTarget, findTarget, isReporterLabel, listSiteLabels } from '@tocsin/labels/naming/alert-target';
+import {
+  CLUSTER_LABELS,
+  DISK_LABELS,
+  ENVIRONMENT_LABELS,
+  HOST_LABELS,
+  NAMESPACE_LABELS,
+  OBJECT_LABELS,
+  POD_LABELS,
+  SERVICE_LABELS,
+} from '@tocsin/labels/naming/label-roles';
 import { commonLabels, getLabel } from '../live/alert-properties';
 import { compareTexts } from './texts';
 
-interface Alert {
-  readonly labels: Labels;
-  readonly annotations?: Labels;
-}
-
-interface Group<One = Alert> {
+interface Group<One = DescribedAlert> {
   readonly labels: Labels;
   readonly alerts: readonly One[];
   /** The total number of alerts, if `alerts` is only a sample. */
@@ -33,14 +42,20 @@ export interface RowText {
   readonly isSummaryShared?: boolean;
 }
 
-/** The labels that say where an alert is. A row shows the first one that the alert has. */
-const PLACE_LABELS = ['namespace', 'node', 'host', 'hostname', 'instance'];
-
-/** The labels that identify an affected object, most specific first. A row shows only their values, as in `db1`. */
-const OBJECT_LABELS = [
-  ...['alertname', 'persistentvolumeclaim', 'pod', 'job_name', 'cronjob', 'deployment', 'statefulset', 'daemonset'],
-  ...['horizontalpodautoscaler', 'ingress', 'mountpoint', 'device', ...PLACE_LABELS, 'cluster', 'service', 'job'],
-];
+/** The labels whose values are self-explanatory, most specific first. A row omits their names, as in `db1`. */
+const PLAIN_LABELS = [
+  ['alertname'],
+  OBJECT_LABELS,
+  POD_LABELS,
+  ['name'],
+  DISK_LABELS,
+  NAMESPACE_LABELS,
+  HOST_LABELS,
+  CLUSTER_LABELS,
+  ENVIRONMENT_LABELS,
+  SERVICE_LABELS,
+  ['job'],
+].flat();
 
 /** Labels about scraping and routing. A row shows them only if nothing else tells two alerts apart. */
 const INFRASTRUCTURE_LABELS = new Set([
@@ -63,7 +78,7 @@ export class RowTexts {
 
   /** `common` holds the labels to omit from the rows. It defaults to those that all alerts share. */
   constructor(
-    private readonly alerts: readonly Alert[],
+    private readonly alerts: readonly DescribedAlert[],
     common = commonLabels(alerts.map(({ labels }) => labels)),
   ) {
     const ordered = Object.entries(common).sort(ascending(([name]) => INFRASTRUCTURE_LABELS.has(name)));
@@ -71,40 +86,44 @@ export class RowTexts {
   }
 
   /** Returns the text for one alert. `groupLabels` are the labels of the group that it is listed in. */
-  describeAlert(alert: Alert, groupLabels: Labels = {}): RowText {
-    const labels = omitExporterLabels(alert);
+  describeAlert(alert: DescribedAlert, groupLabels: Labels = {}): RowText {
+    const target = findTarget(alert);
+    const labels = omitExporterLabels(alert, target);
     const name = readAlertName(labels);
     // Group labels usually say where an alert is. Ignore a long list, because `group_by: ['...']` includes every label.
-    const placeNames = this.placeNames(labels, Object.keys(groupLabels).length > 4 ? {} : groupLabels);
+    const placeNames = this.placeNames(labels, Object.keys(groupLabels).length > 4 ? {} : groupLabels, target.place);
     const isLeft = (one: string): boolean =>
       one !== 'alertname' && getLabel(labels, one) !== '' && !placeNames.includes(one) && !this.isShared(one);
     const left = Object.keys(labels).filter(isLeft).sort(bySpecificity);
     // Skip durations such as `long="1h"`, which are settings of the rule and don't say what is affected.
     const plain = left.filter((one) => !INFRASTRUCTURE_LABELS.has(one) && !/^\d+[smhd]$/.test(getLabel(labels, one)));
-    const distinguishing = this.getDistinguishingLabels(name).filter(isLeft);
-    // Show `job` as the affected object if the alert has no `instance`, or if a namespace is its only location.
-    const isOfJob =
-      !labels['instance'] || (placeNames.at(-1) === 'namespace' && labels['job'] !== 'kube-state-metrics');
-    const subject = plain[0] ?? left.find((one) => one === 'job' && isOfJob);
-    const isNamed = subject === undefined || distinguishing.some((one) => !INFRASTRUCTURE_LABELS.has(one));
-    const affected = isNamed ? distinguishing : [subject, ...distinguishing.filter((one) => one !== subject)];
+    const distinguishing = this.getDistinguishingLabels(name);
+    const affected = unique([...target.objects, ...distinguishing]).filter(isLeft);
+    // Below a group's header, the first value becomes the row's name, so it should differ from the other rows.
+    affected.sort(ascending((one) => !distinguishing.includes(one) || INFRASTRUCTURE_LABELS.has(one)));
     const texts = (names: readonly string[]): string[] => names.map((one) => labelText(one, getLabel(labels, one)));
     const summary = getSummary(alert) || texts(plain.filter((one) => !affected.includes(one))).join(' · ');
     return { name, places: texts(placeNames), affected: texts(affected), summary };
   }
 
   /** Returns the text for a group. Alerts for which `isUrgent` returns true are named first. */
-  describeGroup<One extends Alert>(group: Group<One>, isUrgent: (alert: One) => boolean = () => true): RowText {
+  describeGroup<One extends DescribedAlert>(
+    group: Group<One>,
+    isUrgent: (alert: One) => boolean = () => true,
+  ): RowText {
     return getOrAdd(this.groups, group, () => this.describe(group, group.alerts.map(isUrgent)));
   }
 
   private describe({ alerts, labels: groupLabels, total = alerts.length }: Group, isUrgent: boolean[]): RowText {
-    const all = alerts.map(omitExporterLabels);
-    const common = commonLabels(all);
+    const all = alerts.map(({ labels }) => labels);
+    const targets = alerts.slice(0, SAMPLE_SIZE).map(findTarget);
+    const sample = targets.map((target, at) => omitExporterLabels(alerts[at]!, target));
+    const common = filterEntries(commonLabels(all), (one) => sample.some((labels) => getLabel(labels, one) !== ''));
     const name = readAlertName(common);
-    const places = this.placeNames(common, groupLabels).map((one) => labelText(one, getLabel(common, one)));
+    const place = targets.every((target) => target.place === targets[0]?.place) ? targets[0]?.place : undefined;
+    const places = this.placeNames(common, groupLabels, place).map((one) => labelText(one, getLabel(common, one)));
     const hasSeveralNames = name === '' && all.some((labels) => labels['alertname']);
-    const [differing = ''] = hasSeveralNames ? ['alertname'] : findDistinguishingLabels(all.slice(0, SAMPLE_SIZE));
+    const [differing = ''] = hasSeveralNames ? ['alertname'] : findDistinguishingLabels(sample);
     const values = all.map((labels) => getLabel(labels, differing).replace(differing === 'pod' ? POD_SUFFIX : '', ''));
     const affected = listText(differing, values, new Set(values.filter((_, at) => isUrgent[at])), total);
     const summary = name === '' ? '' : getSummary(alerts[0]!);
@@ -115,9 +134,9 @@ export class RowTexts {
     return Object.hasOwn(this.shared, name);
   }
 
-  private placeNames(labels: Labels, groupLabels: Labels): string[] {
+  private placeNames(labels: Labels, groupLabels: Labels, place = ''): string[] {
     const has = (name: string): boolean => getLabel(labels, name) !== '';
-    const names = new Set(['cluster', ...Object.keys(groupLabels), ...PLACE_LABELS.filter(has).slice(0, 1)]);
+    const names = new Set([...listSiteLabels(labels), ...Object.keys(groupLabels), place]);
     return [...names].filter(
       (name) => has(name) && name !== 'alertname' && name !== 'severity' && !this.isShared(name),
     );
@@ -126,7 +145,9 @@ export class RowTexts {
   private getDistinguishingLabels(name: string): readonly string[] {
     return getOrAdd(this.distinguishing, name, () => {
       const alike = this.alerts.filter(({ labels }) => readAlertName(labels) === name);
-      return findDistinguishingLabels(alike.slice(0, SAMPLE_SIZE).map(omitExporterLabels));
+      return findDistinguishingLabels(
+        alike.slice(0, SAMPLE_SIZE).map((alert) => omitExporterLabels(alert, findTarget(alert))),
+      );
     });
   }
 }
@@ -153,20 +174,18 @@ function findDistinguishingLabels(all: readonly Labels[]): string[] {
 
 function bySpecificity(a: string, b: string): number {
   const rank = (name: string): number =>
-    OBJECT_LABELS.includes(name) ? OBJECT_LABELS.indexOf(name) : OBJECT_LABELS.length;
+    PLAIN_LABELS.includes(name) ? PLAIN_LABELS.indexOf(name) : PLAIN_LABELS.length;
   return rank(a) - rank(b) || compareTexts(a, b);
 }
 
-/** Blanks `pod` (and for a node exporter, `namespace`) if it names the exporter instead of the affected object. */
-function omitExporterLabels({ labels }: Alert): Labels {
-  const job = getLabel(labels, 'job');
-  if (!/exporter|kube-state-metrics/.test(job) || !getLabel(labels, 'pod').includes(job)) return labels;
-  return { ...labels, pod: '', ...(job.includes('node') && { namespace: '' }) };
+/** Returns an alert's labels without the exporter's `pod` and `namespace`, which would pass for those that are affected. */
+function omitExporterLabels({ labels }: DescribedAlert, target: AlertTarget): Labels {
+  return filterEntries(labels, (name) => INFRASTRUCTURE_LABELS.has(name) || !isReporterLabel(name, labels, target));
 }
 
 /** Formats a label as `web-api-0` if its value is self-explanatory, and otherwise as `queue orders` or `node 5`. */
 function labelText(name: string, value: string): string {
-  return OBJECT_LABELS.includes(name) && /\D/.test(value) ? value : `${name} ${value}`;
+  return PLAIN_LABELS.includes(name) && /\D/.test(value) ? value : `${name} ${value}`;
 }
 
 /**
@@ -182,11 +201,13 @@ function listText(name: string, values: readonly string[], first: ReadonlySet<st
   return text === '' ? [] : [more > 0 ? `${text} and ${more} more` : text];
 }
 
-/** The annotations that describe the problem, starting with the one that is usually shortest. */
-export const DESCRIPTION_ANNOTATIONS = ['summary', 'message', 'title', 'description'];
-
-function getSummary({ annotations = {} }: Alert): string {
+function getSummary({ annotations = {} }: DescribedAlert): string {
   return DESCRIPTION_ANNOTATIONS.map((name) => getLabel(annotations, name)).find(Boolean) ?? '';
+}
+
+/** Returns the latest alert of a history row, with the texts that help to name it. */
+export function toLatestAlert({ alerts, summary, description = '' }: HistoryRow): DescribedAlert {
+  return { labels: alerts[0]!.labels, annotations: { summary, description } };
 }
 
 /** If a row has no alert name, uses its first location or affected object (such as a host or pod) as the name. */

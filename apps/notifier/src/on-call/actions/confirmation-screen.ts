@@ -3,8 +3,8 @@ import { capitalize } from '@tocsin/common/text';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { escapeHtml } from '@tocsin/go/text/escape';
 import { labelValue } from '@tocsin/labels/label-set';
+import { getAlertTarget } from '@tocsin/labels/naming/alert-target';
 import type { AlertGraph } from '../../evaluator-api/datasource.client';
-import { getAlertTarget } from '../../receivers/templates/alert-texts';
 import { httpUrl } from '../../receivers/templates/links';
 import { formatUtcMinute } from '../../receivers/templates/notification-facts';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
@@ -201,13 +201,13 @@ function namesText(alerts: readonly StoredAlert[]): string {
   return joinShown(alerts.slice(0, MAX_ALERTS).map(formatAlertName), alerts.length);
 }
 
-function formatAlertName({ labels }: StoredAlert): string {
-  return [labelValue(labels, 'alertname') ?? '', getAlertTarget(labels)].filter(Boolean).join(' ');
+function formatAlertName({ labels, annotations }: StoredAlert): string {
+  return [labelValue(labels, 'alertname') ?? '', getAlertTarget({ labels, annotations })].filter(Boolean).join(' ');
 }
 
 function alertHtml({ labels, annotations, startsAtMs }: StoredAlert, nowMs: number): string {
   const duration = formatPrometheusDuration(Math.max(1, Math.floor((nowMs - startsAtMs) / 60_000)) * 60_000);
-  const place = [getAlertTarget(labels), `firing for ${duration}`].filter(Boolean).join(' · ');
+  const place = [getAlertTarget({ labels, annotations }), `firing for ${duration}`].filter(Boolean).join(' · ');
   const summary = labelValue(annotations, 'summary') ?? '';
   return `<b>${escapeHtml(labelValue(labels, 'alertname') ?? '')}</b><small>${escapeHtml(place)}</small>${escapeHtml(summary)}`;
 }

@@ -21,8 +21,8 @@ export function groupChatFields(kind: string) {
     httpConfig: httpConfigField,
     webhookUrl: secretUrl,
     webhookUrlFile: file,
-    title: textOrMessage(`${kind}.default.title`, 'title', 'all'),
-    message: textOrMessage(`${kind}.default.message`, 'chat', 'all'),
+    title: textOrMessage(`${kind}.default.title`, 'title'),
+    message: textOrMessage(`${kind}.default.message`, 'chat'),
     /** User IDs, or `all`. They aren't templates, because Feishu rejects a message that mentions an unknown user. */
     mentions: texts,
   };

@@ -68,6 +68,11 @@ export interface KindTraits extends Pick<Integration, 'isRinging' | 'takesOnlyPa
   readonly isForPrograms?: true;
   /** Set if Alertmanager doesn't have this kind of integration. */
   readonly isTocsinOnly?: true;
+  /**
+   * The settings that hold the content of a message, for Alertmanager's chat and push integrations. A receiver with Go
+   * templates gets Tocsin's message only if it changes none of them.
+   */
+  readonly contentSettings?: readonly string[];
   /** The limits that apply unless a `delivery` section sets them. By default, there are none. */
   readonly defaultLimits?: DeliverySettings;
 }
@@ -76,6 +81,7 @@ interface SettingsSpec<F extends FieldTable, P extends object> extends KindTrait
   /** Default of `send_resolved`. */
   readonly sendResolved: boolean;
   readonly fields: F;
+  readonly contentSettings?: readonly (keyof NoInfer<F> & string)[];
   /** What to write instead of the unknown keys that people often try, by key. */
   readonly advice?: Readonly<Record<string, string>>;
   /** Validates one `<kind>_configs` entry as written in the file, before it inherits from `global`. */

@@ -17,8 +17,8 @@ export class DefaultText {
     /** The name of the Go template, such as `slack.default.text`. */
     readonly name: string,
     readonly part: Layout | MessageLine,
-    /** Which receivers get Tocsin's message: all, those that use Handlebars, or none. People always get it. */
-    readonly receivers: 'all' | 'handlebars' | 'none' = 'handlebars',
+    /** Who may get Tocsin's message here. `usesMessage` decides for an integration as a whole. */
+    readonly audience: 'everyone' | 'people' = 'everyone',
   ) {
     this.template = `{{ template "${name}" . }}`;
   }

@@ -38,16 +38,42 @@ export const STRICT_MARKDOWN: Markup = { ...MARKDOWN, lineBreak: '  \n' };
 /** The Markdown of DingTalk, Feishu, and WeCom, where a backslash can't be relied on to escape anything. */
 export const BOT_MARKDOWN: Markup = {
   ...MARKDOWN,
-  escape: (plain) => disableTags(disableFormatting(plain)).replace(/^(?=[#>[+=-])/, '\u200b'),
+  escape: (plain) => disableTags(disableFormatting(oneLine(plain))).replace(/^(?=[#>[+=-])/, '\u200b'),
 };
 
+/** Slack's markup. A code span stays as it is, so that people can copy a command. */
 export const SLACK: Markup = {
-  escape: (plain) => slackText(disableFormatting(plain)),
-  bold: (text) => `*${text}*`,
+  escape: escapeAroundCode,
+  // An asterisk in a code span could end the bold text.
+  bold: (text) => (text.includes('*') ? text : `*${text}*`),
   link: (label, url) => `<${url}|${label}>`,
 };
 
+/** With `link_names`, Slack turns every `@name` into a mention, and doesn't promise to spare code spans. */
+export const SLACK_WITH_LINK_NAMES: Markup = { ...SLACK, escape: (plain) => disableMentions(SLACK.escape(plain)) };
+
 export const GOOGLE_CHAT: Markup = { ...SLACK, escape: BOT_MARKDOWN.escape };
+
+/** Matches one line of code in backticks. Slack ignores backticks within a word, and would format what they enclose. */
+const CODE_SPAN = /(?<=^|[\s("':])(`{1,3})([^`\p{Cc}\p{Zl}\p{Zp}]+)\1(?=$|[\s)"'.,:;!?])/gu;
+
+function escapeAroundCode(plain: string): string {
+  let text = '';
+  let end = 0;
+  for (const { 0: span, 2: code = '', index } of plain.matchAll(CODE_SPAN)) {
+    // No command needs the mentions that notify a whole channel.
+    const harmless = code.trim().replace(/(?<!\w)@(?=(?:everyone|here|channel|all)(?![\w-]|\.\w))/g, '@\u200b');
+    if (harmless === '') continue;
+    text += `${disableSlackMarkup(plain.slice(end, index))}\`${harmless}\``;
+    end = index + span.length;
+  }
+  return slackText(text + disableSlackMarkup(plain.slice(end))).trim();
+}
+
+/** Also breaks Markdown's links, because Mattermost, Discord, and Rocket.Chat accept Slack's requests. */
+function disableSlackMarkup(plain: string): string {
+  return disableFormatting(plain.replace(/[\s\p{Cc}]+/gu, ' ')).replaceAll('](', ']\u200b(');
+}
 
 /** Escapes plain text for Slack, where `<!channel>` in an alert would otherwise notify everyone. */
 export function slackText(plain: string): string {
@@ -74,5 +100,5 @@ const URL_OR_MARKER = /https?:\/\/[^\s*`<>]+|[*`]|~(?=~)|(?<![\p{L}\p{N}])[_~]/g
 
 /** Replaces formatting characters with similar ones, for services that have no way to escape them. */
 function disableFormatting(plain: string): string {
-  return disableMentions(oneLine(plain).replace(URL_OR_MARKER, (found) => LOOKALIKES[found] ?? found));
+  return disableMentions(plain.replace(URL_OR_MARKER, (found) => LOOKALIKES[found] ?? found));
 }

@@ -13,17 +13,21 @@ export interface MessageEngines extends TemplateLibrary {
   readonly own: Templates;
 }
 
-/** Returns whether a setting that was left out gets Tocsin's message. */
+/** Returns whether a setting that was left out gets Tocsin's message, in an integration that uses it. */
 export function getsMessage(
-  { name, part, receivers }: DefaultText,
+  { name, part, audience }: DefaultText,
   { notification }: NotificationFacts,
-  { own, go, handlebars }: MessageEngines,
+  { own, go }: MessageEngines,
 ): boolean {
-  const isWanted = receivers === 'all' || (receivers === 'handlebars' && own === handlebars);
-  if (!isWanted && !notification.isForPerson) return false;
-  // Some bodies repeat the subject, but a user who redefines it means to change only the title.
-  const names = listCalledTemplates(name).filter((called) => !isLayout(part) || called !== '__subject');
+  if (audience === 'people' && !notification.isForPerson) return false;
+  const names = listCalledTemplates(name).filter((called) => !isMeantForOtherPart(called, part));
   return own.ownText?.(name) === undefined && names.every((called) => go.ownText?.(called) === undefined);
+}
+
+/** Some bodies repeat the title, and some previews its link, but a user who redefines those means only the title. */
+function isMeantForOtherPart(template: string, part: Layout | MessageLine): boolean {
+  if (part === 'lockScreen') return template === '__alertmanagerURL' || template.endsWith('.titlelink');
+  return isLayout(part) && template === '__subject';
 }
 
 export function isLayout(part: Layout | MessageLine): part is Layout {

@@ -6,6 +6,7 @@ import { compileConfig } from '../../config/compile-config';
 import type { Integration, Notification } from '../integration';
 import { aNotification } from '../integration.contract';
 import { buildIntegration } from '../configured.integration';
+import { usesMessage } from '../default-message';
 import { type Configs, importSender, type IntegrationConfig, integrationKinds, type Kind } from '../integration-kinds';
 import type { IntegrationContext, SendHttp } from '../sending/sender';
 import { getBuiltInTemplates } from '../templates/go-templates';
@@ -21,16 +22,19 @@ const senders = new Map(
 
 const builtInLibrary = await withHandlebars(getBuiltInTemplates());
 
-/** With the real built-in templates, integrations also have Tocsin's own message, as in a notifier. */
-function aContext(overrides: Partial<IntegrationContext> = {}): IntegrationContext {
+/** With the real built-in templates or a `library`, integrations may send Tocsin's own message, as in a notifier. */
+function aContext(config: IntegrationConfig, overrides: ContextOverrides): IntegrationContext {
+  const { isForPerson = false, usesAlertmanagerMessages = false, ...context } = overrides;
+  const templates = context.library ?? (context.templates === builtInLibrary.go ? builtInLibrary : undefined);
+  const isUsed = templates !== undefined && usesMessage(config, { templates, usesAlertmanagerMessages }, isForPerson);
   return {
     userAgent: 'Tocsin/test',
     externalUrl: () => 'http://tocsin.test',
     clock: machineClock,
     environment: {},
     templates: fakeTemplates(),
-    library: overrides.templates === builtInLibrary.go ? builtInLibrary : undefined,
-    ...overrides,
+    ...context,
+    library: isUsed ? templates : undefined,
   };
 }
 
@@ -50,7 +54,12 @@ function integrationConfigOf(kind: Kind, entry: object, global: object): Integra
   return compileConfig(checked.file, text).receivers[0]!.integrations[0]!;
 }
 
-type ContextOverrides = Partial<IntegrationContext> & { global?: object; index?: number };
+type ContextOverrides = Partial<IntegrationContext> & {
+  global?: object;
+  index?: number;
+  isForPerson?: boolean;
+  usesAlertmanagerMessages?: boolean;
+};
 
 /** The integration `team/<kind>/<index>`. It is closed after the test. */
 export function builtIntegration(
@@ -59,7 +68,7 @@ export function builtIntegration(
   { global = {}, index = 0, ...context }: ContextOverrides = {},
 ): Integration {
   const config = { ...integrationConfigOf(kind, entry, global), index };
-  return closedAfterTest(buildIntegration('team', config, aContext(context), senders.get(kind)!));
+  return closedAfterTest(buildIntegration('team', config, aContext(config, context), senders.get(kind)!));
 }
 
 /** As `builtIntegration`, with a sender created by the test: for kinds whose URL cannot be configured. */
@@ -70,7 +79,7 @@ export function builtWithSender<K extends Kind>(
   { global = {}, ...context }: ContextOverrides = {},
 ): Integration {
   const config = integrationConfigOf(kind, entry, global);
-  return closedAfterTest(buildIntegration('team', config, aContext(context), { send }));
+  return closedAfterTest(buildIntegration('team', config, aContext(config, context), { send }));
 }
 
 function closedAfterTest(integration: Integration): Integration {

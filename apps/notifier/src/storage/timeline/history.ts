@@ -2,6 +2,7 @@
 import * as api from '@tocsin/api/timeline';
 import { countIf, getOrAdd, unique } from '@tocsin/common/collections';
 import { ascending, descending } from '@tocsin/common/order';
+import { truncateRunes } from '@tocsin/common/text';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import type { Sliced } from '@tocsin/common/time/slices';
 import { getNoDataEndReason } from '@tocsin/labels/alert';
@@ -35,6 +36,8 @@ interface Trace {
 }
 
 const MAX_ALERTS = 50;
+
+const MAX_DESCRIPTION_LENGTH = 500;
 const MAX_PAGES = 1_000;
 
 /** Returns whether the history uses an event. It ignores test notifications and flushes that suppressed nothing. */
@@ -102,11 +105,13 @@ function buildRow(traces: readonly Trace[], toMs: number | null, nowMs: number):
       .map(({ fingerprint, labels }) => [fingerprint, { fingerprint, labels, hasEnded: !firing.has(fingerprint) }]),
   );
   const endsAtMs = last.endsAtMs > nowMs ? null : last.endsAtMs;
+  const description = last.annotations['description'] ?? last.annotations['message'];
   const ofLastTime = collectEvents(traces, last.endsAtMs).filter(({ atMs }) => atMs >= startsAtMs);
   return {
     alerts: [...alerts.values()].slice(0, MAX_ALERTS),
     total: alerts.size,
     summary: last.annotations['summary'] ?? '',
+    ...(description && { description: truncateRunes(description, MAX_DESCRIPTION_LENGTH) }),
     times,
     startsAtMs,
     endsAtMs,

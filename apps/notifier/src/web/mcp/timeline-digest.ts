@@ -1,6 +1,6 @@
 import type { ReceivedDetail, TimelineEvent, TimelinePage } from '@tocsin/api/timeline';
-import type { Labels } from '@tocsin/labels/label-set';
-import { getAlertTarget } from '../../receivers/templates/alert-texts';
+import type { DescribedAlert } from '@tocsin/labels/naming/alert-hints';
+import { getAlertTarget } from '@tocsin/labels/naming/alert-target';
 
 /** As many alerts as the message of an event names. */
 const MAX_TARGETS = 3;
@@ -31,8 +31,8 @@ export class EventTargets {
     }
   }
 
-  addAlert({ fingerprint, labels }: { readonly fingerprint: string; readonly labels: Labels }): void {
-    if (this.missing.delete(fingerprint)) this.targetsByFingerprint.set(fingerprint, getAlertTarget(labels));
+  addAlert(alert: DescribedAlert & { readonly fingerprint: string }): void {
+    if (this.missing.delete(alert.fingerprint)) this.targetsByFingerprint.set(alert.fingerprint, getAlertTarget(alert));
   }
 
   /** Returns the events as `get_timeline` lists them. */

@@ -7,7 +7,7 @@ import { useState } from 'react';
 import { useApi } from '../../api/request';
 import { formatAlertAddress } from '../../browser/address';
 import { AcknowledgeIcon } from '../../components/icons';
-import { type RowText, RowTexts, withName } from '../../components/row-text';
+import { type RowText, RowTexts, toLatestAlert, withName } from '../../components/row-text';
 import { EmptyState, NotLoaded } from '../../components/states';
 import { commonLabels, getDisplaySeverity } from '../../live/alert-properties';
 import { IS_SHADOW } from '../shadow/shadow';
@@ -60,7 +60,7 @@ function describeRows(rows: readonly HistoryRow[]): RowText[] {
   // This list has no header with shared labels, so rows keep them. Only a `cluster` that all rows share is omitted.
   const texts = new RowTexts(all, pickLabels(commonLabels(all.map(({ labels }) => labels)), ['cluster']));
   return rows.map((row) =>
-    row.total === 1 ? texts.describeAlert(row.alerts[0]!) : texts.describeGroup({ ...row, labels: {} }),
+    row.total === 1 ? texts.describeAlert(toLatestAlert(row)) : texts.describeGroup({ ...row, labels: {} }),
   );
 }
 

@@ -11,7 +11,7 @@ import { formatAddress, formatAlertAddress } from '../../browser/address';
 import { MODE } from '../../browser/mode';
 import { Card, Cell, Item, Row, Rows } from '../../components/card';
 import { BlindIcon, CheckIcon, ClockIcon, WarningIcon } from '../../components/icons';
-import { RowTexts, withName } from '../../components/row-text';
+import { RowTexts, toLatestAlert, withName } from '../../components/row-text';
 import { Screen } from '../../components/screen';
 import { Loading } from '../../components/states';
 import { CheckChain } from '../../features/health/check-chain';
@@ -178,9 +178,11 @@ function RecentlyEnded({ rows }: { rows: readonly EndedRow[] }) {
   return (
     <Card title="Recently ended" action={link}>
       <Rows columns="minmax(0, 17rem) minmax(6rem, 1fr) 6.5rem">
-        {rows.map(({ alerts: [alert], outcome, endsAtMs }) => {
+        {rows.map((row) => {
+          const { outcome, endsAtMs } = row;
+          const [alert] = row.alerts;
           if (alert === undefined) return null;
-          const { name, places, affected } = withName(texts.describeAlert(alert));
+          const { name, places, affected } = withName(texts.describeAlert(toLatestAlert(row)));
           const detail = [...places, ...affected].join(' · ');
           return (
             <Row key={alert.fingerprint}>

@@ -38,10 +38,7 @@ export async function simulateNotifications(config: NotifierConfig, scenario: Sc
  * Returns the texts of a notification's message: its integration's rendered templates, or their errors. For an
  * integration without templates, such as most webhooks, returns the alerts' label and annotation values.
  */
-async function messageTexts(
-  config: Pick<NotifierConfig, 'receivers' | 'people' | 'templates'>,
-  notification: SimulatedNotification,
-): Promise<string[]> {
+async function messageTexts(config: NotifierConfig, notification: SimulatedNotification): Promise<string[]> {
   for (const { name, integrations } of config.receivers) {
     const integration = integrations.find(
       ({ kind, index }) => integrationKey(name, kind, index) === notification.integration,
@@ -49,7 +46,7 @@ async function messageTexts(
     if (integration === undefined) continue;
     const isForPerson = config.people.includes(name);
     const facts = new NotificationFacts({ ...notification, ...(isForPerson && { isForPerson }) }, name, SIMULATED_URL);
-    const { templates, library } = await loadEngines(integration, config.templates, isForPerson);
+    const { templates, library } = await loadEngines(integration, config, isForPerson);
     const defaults = Object.values(integration.config).filter((value) => value instanceof DefaultText);
     const texts = listTemplates(integration).flatMap(({ source, form, isSecret }) => {
       if (isSecret) return [];

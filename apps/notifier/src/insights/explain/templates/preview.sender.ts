@@ -17,7 +17,7 @@ import {
   type Sender,
 } from '../../../receivers/sending/sender';
 import { toYamlKey } from '../../../receivers/settings/checks';
-import type { TemplateLibrary } from '../../../receivers/templates/templates';
+import type { MessageConfig } from '../../../receivers/default-message';
 import type { DeliveryOutcome } from '../../../receivers/delivery';
 import type { Notification } from '../../../receivers/integration';
 
@@ -39,7 +39,7 @@ export async function previewMessage(
   receiver: string,
   integration: IntegrationConfig,
   notification: Notification,
-  library: TemplateLibrary,
+  config: MessageConfig,
   outgoing: OutgoingContext,
 ): Promise<Result<{ preview: MessagePreview }>> {
   let preview: MessagePreview = { kind: 'requests', bodies: [] };
@@ -51,7 +51,7 @@ export async function previewMessage(
 
     async close(): Promise<void> {}
   }
-  const engines = await loadEngines(integration, library, notification.isForPerson === true);
+  const engines = await loadEngines(integration, config, notification.isForPerson === true);
   const built = buildIntegration(receiver, integration, { ...outgoing, ...engines }, { Sender: PreviewSender });
   const outcome = await built.notify(notification, new AbortController().signal);
   if (outcome.kind !== 'delivered') return toFailure(`the notification would fail: ${outcome.message}`);

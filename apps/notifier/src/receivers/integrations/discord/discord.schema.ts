@@ -5,6 +5,7 @@ import { type ConfigOf, integrationSettings } from '../../settings/integration-s
 /** Source: Alertmanager configuration, `discord_config`. */
 export const discord = integrationSettings({
   sendResolved: true,
+  contentSettings: ['content', 'title', 'message'],
   fields: {
     httpConfig: httpConfigField,
     webhookUrl: secretUrl,

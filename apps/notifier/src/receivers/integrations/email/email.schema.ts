@@ -35,7 +35,7 @@ export const email = integrationSettings({
     /** If set, Tocsin logs in with an OAuth 2 token instead of the password or secret. */
     oauth2: oauth2Field,
     headers: textMap,
-    html: textOrMessage('email.default.html', 'email', 'all'),
+    html: textOrMessage('email.default.html', 'email'),
     text,
     requireTls: flagOrUnset,
     tls: { ...tls, key: 'tls_config' },

@@ -30,6 +30,7 @@ const attachmentFields = {
 /** Source: Alertmanager configuration, `mattermost_config`. */
 export const mattermost = integrationSettings({
   sendResolved: true,
+  contentSettings: ['title', 'pretext', 'text', 'fields', 'attachments'],
   fields: {
     httpConfig: httpConfigField,
     webhookUrl: secretUrl,

@@ -5,6 +5,7 @@ import { type ConfigOf, integrationSettings } from '../../settings/integration-s
 /** Source: Alertmanager configuration, `msteams_config`. */
 export const msteams = integrationSettings({
   sendResolved: true,
+  contentSettings: ['title', 'text'],
   fields: {
     httpConfig: httpConfigField,
     webhookUrl: secretUrl,

@@ -6,6 +6,7 @@ import { type ConfigOf, integrationSettings } from '../../settings/integration-s
 /** Source: Alertmanager configuration, `msteamsv2_config`. */
 export const msteamsv2 = integrationSettings({
   sendResolved: true,
+  contentSettings: ['title', 'text'],
   fields: {
     httpConfig: httpConfigField,
     webhookUrl: secretUrl,

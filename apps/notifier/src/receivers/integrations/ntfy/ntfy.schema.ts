@@ -66,9 +66,9 @@ export const ntfy = integrationSettings({
     topic: secretText,
     token: secretText,
     tokenFile: file,
-    title: textOrMessage('ntfy.default.title', 'title', 'all'),
-    message: textOrMessage('ntfy.default.message', 'push', 'all'),
-    priority: textOrMessage('ntfy.default.priority', 'priority', 'all'),
+    title: textOrMessage('ntfy.default.title', 'title'),
+    message: textOrMessage('ntfy.default.message', 'push'),
+    priority: textOrMessage('ntfy.default.priority', 'priority'),
     /** A template that renders a comma-separated list. */
     tags: textOr('{{ template "ntfy.default.tags" . }}'),
     click: textOr('{{ template "ntfy.default.click" . }}'),

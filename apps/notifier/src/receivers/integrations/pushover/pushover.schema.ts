@@ -27,6 +27,7 @@ export function getCancelEmergencyPath(lastNotified: DeliveredNotification | nul
 export const pushover = integrationSettings({
   sendResolved: true,
   isRinging: (lastNotified) => getCancelEmergencyPath(lastNotified) !== '',
+  contentSettings: ['title', 'message'],
   fields: {
     httpConfig: httpConfigField,
     userKey: secretText,

@@ -21,6 +21,7 @@ export const DEFAULT_COLOR = '{{ if eq .Status "firing" }}red{{ else }}green{{ e
 export const rocketchat = integrationSettings({
   sendResolved: false,
   mayBeNull: true,
+  contentSettings: ['title', 'text', 'messageText', 'fields'],
   fields: {
     httpConfig: httpConfigField,
     apiUrl: urlOmitting(NEWER_DEFAULTS.rocketchat_api_url),

@@ -55,6 +55,7 @@ const actions = subsections(
 export const slack = integrationSettings({
   sendResolved: false,
   mayBeNull: true,
+  contentSettings: ['title', 'pretext', 'text', 'messageText', 'fields'],
   fields: {
     httpConfig: httpConfigField,
     // The status API hides `api_url` unless it is the public `chat.postMessage` URL. That URL must stay visible,

@@ -15,6 +15,7 @@ import { type ConfigOf, integrationSettings } from '../../settings/integration-s
 /** Source: Alertmanager configuration, `telegram_config`. */
 export const telegram = integrationSettings({
   sendResolved: true,
+  contentSettings: ['message'],
   fields: {
     httpConfig: httpConfigField,
     apiUrl: url,

@@ -40,6 +40,12 @@ describe('a phone call', () => {
     );
   });
 
+  it("names the node and its cluster, and not the exporter's namespace", () => {
+    const groupLabels = { namespace: 'monitoring' };
+    const labels = { ...groupLabels, alertname: 'NodeDown', node: 'w3', pod: 'kube-state-metrics-x', cluster: 'prod' };
+    expect(toTwiml('', '', { alerts: [aNotifiedAlert({ labels })], groupLabels })).toContain('NodeDown on w3 in prod.');
+  });
+
   it('offers no keys without a link', () => {
     expect(toTwiml('DiskFull', '', {})).toContain('<Response><Say loop="3">Alert from Tocsin. DiskFull.</Say>');
   });

@@ -12,7 +12,7 @@ import {
 import { checkAcceptedForPerson } from '../../sending/person-outcome';
 import { loadSetting } from '../../sending/secret-file.loader';
 import type { HttpAttempt } from '../../sending/sender';
-import { buildGroupTitle } from '../../templates/fallback-message';
+import { describeTopic } from '../../templates/message-topic';
 import type { NotificationFacts } from '../../templates/notification-facts';
 import { type TwilioConfig, usesApiKey } from './twilio.schema';
 import { buildTwiml, KEY_PROMPT, toSpeech } from './twiml';
@@ -61,18 +61,15 @@ function findCallError(body: string): string | null {
 const MAX_LENGTH = { title: 200, summary: 400, why: 400 };
 
 /**
- * Builds the call. Its message has the name and summary of the most severe alert, the reason for its page, and the
- * number of other alerts, and is read three times.
+ * Builds the call. Its message has the name, place, and summary of the most severe alert, the reason for its page, and
+ * the number of other alerts, and is read three times.
  */
 export function buildCallTwiml(facts: NotificationFacts): string {
   const { links, why = '' } = facts.notification;
   // The notification of a call lists the most severe alert first.
   const [first] = facts.firing;
-  const title = buildGroupTitle({
-    notification: facts.notification,
-    alerts: facts.alerts,
-    firing: first ? [first] : [],
-  });
+  const named = first ? facts.withAlerts([first]) : facts;
+  const title = describeTopic(named.alerts, named.commonLabels, facts.notification.groupLabels).topic;
   const summary = (first && labelValue(first.annotations, 'summary')) ?? '';
   const otherCount = facts.firing.length - 1;
   const parts = [

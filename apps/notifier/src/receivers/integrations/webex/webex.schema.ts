@@ -5,6 +5,7 @@ import { type ConfigOf, integrationSettings } from '../../settings/integration-s
 /** Source: Alertmanager configuration, `webex_config`. */
 export const webex = integrationSettings({
   sendResolved: true,
+  contentSettings: ['message'],
   fields: {
     httpConfig: httpConfigField,
     apiUrl: url,

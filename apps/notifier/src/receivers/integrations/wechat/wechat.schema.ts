@@ -8,6 +8,7 @@ import { withTrailingSlash } from '../../settings/url.schema';
 export const wechat = integrationSettings({
   sendResolved: false,
   mayBeNull: true,
+  contentSettings: ['message'],
   fields: {
     httpConfig: httpConfigField,
     apiSecret: secretText,

@@ -62,7 +62,7 @@ describe('Mistakes in Handlebars templates', () => {
 describe('Values in Handlebars templates', () => {
   it.each([
     ['{{#each alerts}}{{labels}}{{/each}}', 'alertname=DiskFull, code=500'],
-    ['{{alerts}} {{alerts.[0]}} {{alerts.length}}', '500: Disk is full 500: Disk is full 1'],
+    ['{{alerts}} {{alerts.[0]}} {{alerts.length}}', 'Disk is full Disk is full 1'],
     ['{{join (pairs commonLabels) "; "}}', 'alertname=DiskFull; code=500'],
     ['{{#each alerts}}{{startsAt}}, {{duration}}{{endsAt}}{{/each}}', '2026-01-01 00:00:00 UTC, 1h'],
     [
