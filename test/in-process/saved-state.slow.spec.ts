@@ -44,6 +44,12 @@ async function delivered(url: string): Promise<void> {
 /** An alert that was in the job queue when the state was recorded. */
 const queuedIn = (mode: Mode) => (mode === 'redis' ? ['firing RuleQueued a'] : []);
 
+/** Matches an item that may have gained fields, even in the `detail` of an event. */
+function toExpectedItem(item: unknown): unknown {
+  const { detail, ...fields } = item as { detail?: object };
+  return expect.objectContaining({ ...fields, ...(detail && { detail: expect.objectContaining(detail) }) });
+}
+
 /** Checks that the APIs return everything that they returned when the state was recorded. */
 function expectLoaded(current: Answers, recorded: Answers): void {
   const { recordedAtMs: _, silenceMatches, ...lists } = recorded;
@@ -54,7 +60,7 @@ function expectLoaded(current: Answers, recorded: Answers): void {
   }
   for (const [name, items] of Object.entries(lists)) {
     // Other fields and items may have come with this version, and from the job queue.
-    const expected = items.map((item) => expect.objectContaining(item));
+    const expected = items.map(toExpectedItem);
     expect(current, name).toMatchObject({ [name]: expect.arrayContaining(expected) });
   }
 }

@@ -32,6 +32,15 @@ const ADDED_FIELDS: ReadonlySet<string> = new Set([
   'deferred',
   'missedRecipients',
   'messageId',
+  // The facts of timeline events.
+  'cause',
+  'silences',
+  'alertName',
+  'ruleName',
+  'names',
+  'progress',
+  'hasNoStepsLeft',
+  'downSinceMs',
   // The request that a program did not accept.
   ...['groupId', 'request', 'body', 'totalBytes', 'isTruncated', 'isRedacted'],
   // The keys in that request's body, which is stored as text.

@@ -71,7 +71,12 @@ function toEvents({ labels, startsAtMs, endsAtMs, pagedAtMs, person, acknowledge
   if (pagedAtMs !== undefined) {
     const delivered = toEvent(pagedAtMs, 'delivered', { reason: 'first notification', sequence: pagedAtMs });
     const toPerson = person === undefined ? {} : { receiver: person, detail: { calledAtMs: pagedAtMs } };
-    events.push({ ...delivered, group: alert.fingerprint, integration: 'pager/pagerduty/0', ...toPerson });
+    events.push({
+      ...delivered,
+      group: alert.fingerprint,
+      integration: 'pager/pagerduty/0',
+      ...toPerson,
+    } as TimelineEvent);
   }
   if (acknowledgement !== undefined) {
     const { atMs, by, note } = acknowledgement;
@@ -81,5 +86,5 @@ function toEvents({ labels, startsAtMs, endsAtMs, pagedAtMs, person, acknowledge
 }
 
 function toEvent(atMs: number, kind: TimelineEvent['kind'], detail: Record<string, unknown>): TimelineEvent {
-  return { at: new Date(atMs).toISOString(), kind, message: '', detail };
+  return { at: new Date(atMs).toISOString(), kind, message: '', detail } as TimelineEvent;
 }

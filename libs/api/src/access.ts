@@ -115,6 +115,8 @@ export interface AuditEntry {
   readonly id?: string;
   /** One line that describes the change. */
   readonly summary: string;
+  /** The two parts of `summary`, if the request gave a name other than its login. No one has verified that name. */
+  readonly given?: { readonly name: string; readonly change: string };
 }
 
 /** The response to `GET /api/tocsin/v1/audit`. */

@@ -1,3 +1,4 @@
+import { getDeliveryDetail } from '@tocsin/api/timeline';
 import { afterCallLimit } from './call-limit';
 import type { Facts } from './facts';
 import { MINUTE_MS, type NightEvent, SECOND_MS, type Sent, type Span, START_MS } from './night';
@@ -112,8 +113,9 @@ export function getPagedMs(facts: Facts, pages: readonly Sent[], page: Sent): nu
     pages.some((one) => one.person === person && one.contact !== contact && isIn(start, one.decidedMs)) &&
     !pages.some((one) => one.contact === contact && one.atMs >= start.fromMs && one.atMs < decidedMs);
   if (afterMs > 0 && isAtDelayEnd) return decidedMs;
-  const recordedMs = facts.played.history.events.flatMap(({ integration, detail = {} }) => {
-    const pagedAtMs = integration === contact && detail['sequence'] === sequence ? detail['calledAtMs'] : undefined;
+  const recordedMs = facts.played.history.events.flatMap((event) => {
+    const detail = getDeliveryDetail(event);
+    const pagedAtMs = event.integration === contact && detail.sequence === sequence ? detail.calledAtMs : undefined;
     return typeof pagedAtMs === 'number' ? [pagedAtMs - START_MS] : [];
   });
   return Math.min(decidedMs, ...recordedMs);

@@ -49,6 +49,7 @@ export class ApiTypes {
 
   private expand(type: ts.Type): Schema {
     const { checker } = this;
+    if (type.isUnion() && type.getProperty('detail') && type.getProperty('kind')) return this.event(type);
     if (type.isUnion()) return this.union(type.types.filter(({ flags }) => !(flags & ts.TypeFlags.Undefined)));
     if (type.isStringLiteral() || type.isNumberLiteral()) return { type: typeof type.value, const: type.value };
     if (type.flags & ts.TypeFlags.TemplateLiteral)
@@ -63,10 +64,30 @@ export class ApiTypes {
     if (checker.isArrayType(type)) return { type: 'array', items: items()[0] };
     const values = type.getStringIndexType();
     if (values) return { type: 'object', additionalProperties: this.toJsonSchema(values) };
-    const fields = type.getProperties();
+    return this.object(type.getProperties());
+  }
+
+  /** Describes the union of timeline events as one object, so that generated clients keep their single event class. */
+  private event(type: ts.UnionType): Schema {
+    const { properties, required } = this.object(
+      type.getProperties().filter(({ name }) => name !== 'detail' && name !== 'kind'),
+    );
+    const detail = {
+      description: 'Machine-readable details, which depend on `kind`.',
+      type: 'object',
+      additionalProperties: {},
+    };
+    return {
+      type: 'object',
+      properties: { ...properties, kind: this.ref('TimelineKind'), detail },
+      required: [...required, 'kind'],
+    };
+  }
+
+  private object(fields: readonly ts.Symbol[]): { type: 'object'; properties: Schema; required: string[] } {
     const properties = fields.map((field) => [
       field.name,
-      this.described(field, this.toJsonSchema(checker.getTypeOfSymbol(field))),
+      this.described(field, this.toJsonSchema(this.checker.getTypeOfSymbol(field))),
     ]);
     const required = fields.filter(({ flags }) => !(flags & ts.SymbolFlags.Optional)).map(({ name }) => name);
     return { type: 'object', properties: Object.fromEntries(properties), required };

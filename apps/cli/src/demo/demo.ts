@@ -70,7 +70,7 @@ export async function openDemo(example: (name: string) => string, { out }: Conso
       if (!loaded.ok) throw new Error("the demo's configuration is invalid");
       const events = await simulatePastWeeks(day.pastWeeks, loaded.config, startMs);
       // Without a start, the timeline would look as if its retention had deleted earlier events.
-      const detail = { notifier: 'started', instance: 'demo' };
+      const detail = { notifier: 'started', instance: 'demo' } as const;
       timeline.record({ atMs: events[0]?.atMs ?? startMs, kind: 'system', message: 'notifier demo started', detail });
       for (const event of events) timeline.record(event);
     },

@@ -24,11 +24,12 @@ export function formatTimeline({ events }: TimelinePage): string {
 
 /** Formats events as a table, in the given order. Each ends with its receiver, group labels, and message ID. */
 export function formatEvents(events: readonly TimelineEvent[]): string {
-  const rows = events.map(({ at, kind, message, receiver = '', groupKey = '', detail = {} }) => {
+  const rows = events.map((event) => {
+    const { at, kind, message, receiver = '', groupKey = '' } = event;
     // A group key starts with the matchers of its route, which say less than the receiver does.
     const groupLabels = groupKey.replace(/^.*?\}:(?=\{)/, '');
     const context = [receiver, groupLabels].filter((part) => part !== '{}' && !message.includes(part));
-    const messageId = getMessageId({ detail });
+    const messageId = getMessageId(event);
     if (messageId !== null) context.push(`message ID ${messageId}`);
     return [formatEventTime(at), kind, [message, ...context].join('  ')];
   });

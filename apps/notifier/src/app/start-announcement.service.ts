@@ -39,7 +39,7 @@ export class StartAnnouncementService {
    */
   async announce(downSinceMs: number | null): Promise<void> {
     this.hasStarted = true;
-    this.record('started', downSinceMs === null ? '' : `; none was running since ${formatRfc3339Millis(downSinceMs)}`);
+    this.record('started', downSinceMs);
     this.logRestored();
     await this.connection.join(this.ports.address, () => this.details.read());
   }
@@ -49,10 +49,15 @@ export class StartAnnouncementService {
     if (this.hasStarted) this.record('stopped');
   }
 
-  private record(change: 'started' | 'stopped', more = ''): void {
+  private record(change: 'started' | 'stopped', downSinceMs: number | null = null): void {
+    const more = downSinceMs === null ? '' : `; none was running since ${formatRfc3339Millis(downSinceMs)}`;
     const { instance } = this.platform;
     const message = `notifier ${instance} ${change}${more}`;
-    const detail = { notifier: change, instance } satisfies NotifierDetail;
+    const detail = {
+      notifier: change,
+      instance,
+      ...(downSinceMs !== null && { downSinceMs }),
+    } satisfies NotifierDetail;
     this.timeline.record({ atMs: this.clock.nowMs(), kind: 'system', message, detail });
   }
 

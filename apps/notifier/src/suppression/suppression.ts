@@ -1,3 +1,5 @@
+import type { SilenceNote, SuppressionCause } from '@tocsin/api/timeline';
+import { joinNonEmpty } from '@tocsin/common/text';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { Route } from '../routing/route';
 import type { SuppressionNote } from '../storage/notifications/notification-record';
@@ -79,7 +81,19 @@ function suppressedBy(alert: LabelledAlert, timeMute: TimeMute | null, suppressi
 /** Lookups that turn alert fingerprints and silence IDs into readable names for the timeline. */
 export interface SuppressorNames {
   alert(fingerprint: string): string;
-  silence(id: string): string;
+  silence(id: string): SilenceNote;
+}
+
+/** Returns the facts that the timeline keeps about a suppression. */
+export function toSuppressionCause(by: SuppressedBy, names: SuppressorNames): SuppressionCause {
+  if (by.kind === 'silence') return { kind: by.kind, silences: by.ids.map((id) => names.silence(id)) };
+  if (by.kind === 'inhibition') return { kind: by.kind, alertName: names.alert(by.fingerprint), ruleName: by.ruleName };
+  return { kind: by.kind, names: by.names };
+}
+
+function describeSilence({ id, createdBy, comment }: SilenceNote): string {
+  const about = joinNonEmpty([createdBy, comment], ': ');
+  return about === '' ? id : `${id} (${about})`;
 }
 
 /** Describes why an alert is suppressed, such as `silenced by 3f2c… (jane: moving eu1)`. */
@@ -88,7 +102,7 @@ export function describeSuppression(by: SuppressedBy, names: SuppressorNames): s
     case 'inhibition':
       return `inhibited by ${names.alert(by.fingerprint)} (rule ${by.ruleName})`;
     case 'silence':
-      return `silenced by ${by.ids.map((id) => names.silence(id)).join(', ')}`;
+      return `silenced by ${by.ids.map((id) => describeSilence(names.silence(id))).join(', ')}`;
     case 'mute_time_interval':
       return `muted by time interval ${by.names.join(', ')}`;
     case 'active_time_interval':

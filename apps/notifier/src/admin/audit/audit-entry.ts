@@ -1,7 +1,8 @@
 import type { AuditEntry } from '@tocsin/api/access';
+import type { SystemDetail } from '@tocsin/api/timeline';
 import { descending } from '@tocsin/common/order';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
-import { type Actor, type AuditedChange, shortenAuditText } from '@tocsin/http/server/access/audit-log';
+import { type Actor, type AuditedChange, describeChange, shortenAuditText } from '@tocsin/http/server/access/audit-log';
 import type { TimelineEvent } from '../../storage/timeline/timeline-event';
 import { decodeEvent, type TimelineBatch } from '../../storage/timeline/timeline-store';
 
@@ -9,7 +10,7 @@ import { decodeEvent, type TimelineBatch } from '../../storage/timeline/timeline
 const MAX_LENGTHS = { login: 256, id: 200, summary: 1_000 };
 
 /** The fields of an entry that a timeline event has no place for. */
-interface AuditDetail extends Pick<AuditEntry, 'login' | 'via' | 'action' | 'id'> {
+interface AuditDetail extends SystemDetail, Pick<AuditEntry, 'login' | 'via' | 'action' | 'id' | 'given'> {
   /** Unique, so that an entry counts once even if a write that seemed to fail is repeated. */
   readonly key: string;
 }
@@ -25,28 +26,32 @@ export interface AuditQuery {
 }
 
 /** Combines an actor and their change, and reduces each text to one line of limited length. */
-export function limitFields({ login, via }: Actor, { action, id, summary }: AuditedChange): Actor & AuditedChange {
+export function limitFields(
+  { login, via }: Actor,
+  { action, id, summary, givenName }: AuditedChange,
+): Actor & AuditedChange {
   return {
     login: shortenAuditText(login, MAX_LENGTHS.login),
     via,
     action,
     ...(id !== undefined && { id: shortenAuditText(id, MAX_LENGTHS.id) }),
     summary: shortenAuditText(summary, MAX_LENGTHS.summary),
+    ...(givenName !== undefined && { givenName: shortenAuditText(givenName, MAX_LENGTHS.login) }),
   };
 }
 
 /** Converts a change to the form in which the timeline's stores keep it. */
 export function toAuditEvent(change: Actor & AuditedChange, atMs: number, key: string): TimelineEvent {
-  const { summary, ...fields } = change;
-  const detail: AuditDetail = { key, ...fields };
-  return { atMs, kind: 'system', message: summary, detail: { ...detail } };
+  const { summary, givenName: name, ...fields } = change;
+  const detail: AuditDetail = { key, ...fields, ...(name !== undefined && { given: { name, change: summary } }) };
+  return { atMs, kind: 'system', message: describeChange(change), detail };
 }
 
 /** Converts a stored event to the API's form. */
 export function toAuditEntry(event: TimelineEvent): AuditEntry {
-  const { login, via, action, id } = getDetail(event);
+  const { login, via, action, id, given } = getDetail(event);
   const at = formatRfc3339Millis(event.atMs);
-  return { at, login, via, action, ...(id !== undefined && { id }), summary: event.message };
+  return { at, login, via, action, ...(id !== undefined && { id }), summary: event.message, ...(given && { given }) };
 }
 
 /** Returns the events of a page of batches, the last stored one first. It leaves out corrupt lines. */
@@ -93,5 +98,5 @@ export class AuditSearch {
 }
 
 function getDetail({ detail }: TimelineEvent): AuditDetail {
-  return detail as unknown as AuditDetail;
+  return detail as AuditDetail;
 }

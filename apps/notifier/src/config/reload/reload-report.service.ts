@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
+import type { ConfigDetail } from '@tocsin/api/timeline';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { LastReload } from '@tocsin/config/last-reload.service';
-import type { ValueMap } from '@tocsin/go/maps';
 import { NotifierMetrics } from '../../dispatch/notifier.metrics';
 import { Timeline } from '../../storage/timeline/timeline-event';
 import type { NotifierConfig } from '../notifier-config';
@@ -36,7 +36,7 @@ export class ReloadReportService {
     return this.lastReload.recordFailure(error);
   }
 
-  private record(message: string, detail: ValueMap): void {
+  private record(message: string, detail: ConfigDetail): void {
     this.timeline.record({ atMs: this.clock.nowMs(), kind: 'config', message, detail });
   }
 }

@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { describeIntegration } from '@tocsin/api/timeline';
+import { type DeliveryDetail, describeIntegration } from '@tocsin/api/timeline';
 import { Log } from '@tocsin/common/log/log';
 import { truncateRunes } from '@tocsin/common/text';
 import { hasPassed } from '@tocsin/common/time/set-back';
@@ -22,7 +22,7 @@ import {
   type PendingNotification,
 } from '../../storage/notifications/notification-record';
 import { describeNotifyReason, formatAlertCounts } from '../../storage/timeline/alert-events';
-import { Timeline, type TimelineEvent } from '../../storage/timeline/timeline-event';
+import { Timeline } from '../../storage/timeline/timeline-event';
 import { FailedRequestsService } from '../failed-requests/failed-requests.service';
 import { filterAddedAlerts } from '../flush-steps/notify-of-changes';
 import { NotifierMetrics } from '../notifier.metrics';
@@ -114,7 +114,7 @@ export class DeliveryReportService {
     const isClusterRetry = pending.failover !== undefined && pending.attempts > 0;
     if (pending.lastError === outcome.message || isClusterRetry) return;
     const message = `attempt to notify ${describeIntegration(integration.key)} failed: ${outcome.message}`;
-    this.record(delivery, nowMs, 'attempt', message, { attempts, failure: outcome.reason });
+    this.record(delivery, nowMs, 'attempt', message, { attempts, failure: outcome.reason, error: outcome.message });
   }
 
   /** Reports that the receiver is rate limiting us, which doesn't count as a failure. */
@@ -163,7 +163,7 @@ export class DeliveryReportService {
     // If the retries have run out, an earlier attempt has sent the message, perhaps on another notifier.
     const key = { groupId: delivery.groupId, integration: integration.key, sequence: pending.sequence };
     const messageId = delivery.messageId ?? this.failedRequests?.get(key)?.messageId;
-    this.record({ ...delivery, messageId }, nowMs, 'failed', message, { attempts, failure: reason });
+    this.record({ ...delivery, messageId }, nowMs, 'failed', message, { attempts, failure: reason, error });
   }
 
   /** Reports the recipients that a mail server rejected or deferred when it accepted an email for the others. */
@@ -221,9 +221,9 @@ export class DeliveryReportService {
   private record(
     { integration, groupId, pending, messageId }: Delivery,
     atMs: number,
-    kind: TimelineEvent['kind'],
+    kind: 'attempt' | 'delivered' | 'failed' | 'warning' | 'system',
     message: string,
-    detail: ValueMap,
+    detail: DeliveryDetail,
   ): void {
     const { reason, sequence, group } = pending;
     this.timeline.record({
@@ -243,6 +243,7 @@ export class DeliveryReportService {
         // The API shows this detail, so it keeps its released name.
         ...(pending.kind === 'page' && !pending.keepsConfiguredPriority && { calledAtMs: pending.pagedAtMs }),
         ...(group.receiver !== integration.receiver && { groupReceiver: group.receiver }),
+        ...(integration.isShadow && { isShadow: true }),
         ...detail,
       },
     });

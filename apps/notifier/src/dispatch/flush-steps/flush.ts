@@ -1,3 +1,4 @@
+import type { VerdictDetail } from '@tocsin/api/timeline';
 import { getOrAdd } from '@tocsin/common/collections';
 import { isImplausiblyInFuture } from '@tocsin/common/time/set-back';
 import type { Zone } from '@tocsin/go/time/zone';
@@ -150,7 +151,11 @@ export interface GroupOnCall {
   /** The flush step that turns planned notifications into pages. */
   readonly escalate: FlushStep;
   /** Returns who was paged and who is next once a flush has stored its `changes`, for the timeline. */
-  describeEscalation(escalation: Escalation, changes: readonly RecordChange[], context: FlushContext): string;
+  describeEscalation(
+    escalation: Escalation,
+    changes: readonly RecordChange[],
+    context: FlushContext,
+  ): EscalationProgress;
   /** Returns the time zone in which pages show times to a recipient. */
   findZone(recipient: string, nowMs: number): Zone;
 }
@@ -387,4 +392,10 @@ const copyNotified = notifiedFields.copier<Pick<NotifiedAlert, 'fingerprint' | '
 
 function withEnd(alert: StoredAlert, endsAtMs: number): NotifiedAlert {
   return copyNotified(alert, { fingerprint: alert.fingerprint, endsAtMs, version: alert.version });
+}
+
+/** What the timeline records about an escalation. */
+export interface EscalationProgress {
+  readonly message: string;
+  readonly detail: Pick<VerdictDetail, 'progress' | 'hasNoStepsLeft'>;
 }

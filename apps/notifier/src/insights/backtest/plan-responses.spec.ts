@@ -20,7 +20,13 @@ function plan(receiver: string, untilMs: number) {
   const common = { message: '', fingerprints: ['a'] };
   const events: TimelineEvent[] = [
     { ...common, atMs: 0, kind: 'received', detail: { change: 'started' } },
-    { ...common, atMs: 100, kind: 'acknowledgement', receiver, detail: { action: 'acknowledged', by: 'bob', untilMs } },
+    {
+      ...common,
+      atMs: 100,
+      kind: 'acknowledgement',
+      receiver,
+      detail: { action: 'acknowledged', by: 'bob', note: '', groupLabels: {}, untilMs },
+    },
   ];
   const alerts = [{ fingerprint: 'a', labels: { alertname: 'DiskFull' }, annotations: {}, startsAtMs: 0 }];
   const recording = buildRecording({ ...NO_HISTORY, events, alerts });

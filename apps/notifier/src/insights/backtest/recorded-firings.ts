@@ -1,9 +1,9 @@
 // Rebuilds the periods in which alerts fired from the timeline's `received` events.
-import type { EndedAlert, ReceivedDetail } from '@tocsin/api/timeline';
+import type { EndedAlert } from '@tocsin/api/timeline';
 import { appendTo, getOrAdd } from '@tocsin/common/collections';
 import { runToCompletion, type Sliced } from '@tocsin/common/time/slices';
 import { DAY_MS } from '@tocsin/common/time/units';
-import type { TimelineEvent } from '../../storage/timeline/timeline-event';
+import type { EventOfKind, TimelineEvent } from '../../storage/timeline/timeline-event';
 import { compareReceived, type Firing } from './firing';
 
 /** An alert that is firing now. */
@@ -72,9 +72,8 @@ class FiringCollector {
 
   constructor(private readonly earliestMs: number) {}
 
-  add({ atMs, fingerprints = [], detail }: TimelineEvent): void {
-    const received = (detail ?? {}) as Partial<ReceivedDetail>;
-    const { change, reason = '', because, hasTimedOut, timedOutAtMs, alerts = [] } = received;
+  add({ atMs, fingerprints = [], detail }: EventOfKind<'received'>): void {
+    const { change, reason = '', because, hasTimedOut, timedOutAtMs, alerts = [] } = detail ?? {};
     if (change === 'started') {
       for (const fingerprint of fingerprints) {
         this.open(fingerprint).arrivals.push({

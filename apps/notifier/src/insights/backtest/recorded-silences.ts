@@ -1,5 +1,4 @@
 // Rebuilds past silences from the timeline, because the notifier deletes them a few days after they expire.
-import type { SilenceDetail } from '@tocsin/api/timeline';
 import { runToCompletion, type Sliced } from '@tocsin/common/time/slices';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import type { TimelineEvent } from '../../storage/timeline/timeline-event';
@@ -29,16 +28,8 @@ export function listRecordedSilences(
 export function* collectRecordedSilences(events: readonly TimelineEvent[]): Sliced<Map<string, PastSilence>> {
   const byId = new Map<string, PastSilence>();
   for (const { kind, atMs, detail } of events) {
-    if (kind !== 'silence' || typeof detail?.['matchers'] !== 'string') continue;
-    const {
-      id,
-      matchers,
-      startsAtMs,
-      endsAtMs,
-      createdBy,
-      comment,
-      replaces = '',
-    } = detail as unknown as SilenceDetail;
+    if (kind !== 'silence' || typeof detail?.matchers !== 'string') continue;
+    const { id, matchers, startsAtMs, endsAtMs, createdBy, comment, replaces = '' } = detail;
     const replaced = byId.get(replaces);
     if (replaced !== undefined) byId.set(replaces, { ...replaced, endsAtMs: Math.min(replaced.endsAtMs, atMs) });
     byId.set(id, { id, matcherSets: parseMatcherSets(matchers), startsAtMs, endsAtMs, createdBy, comment });

@@ -6,7 +6,7 @@ import { buildRecording, NO_HISTORY } from './recording';
 const ALERT = { fingerprint: 'a', labels: { alertname: 'DiskFull' }, annotations: {} };
 
 function anEvent(atMs: number, kind: TimelineEvent['kind'], detail: Record<string, unknown>): TimelineEvent {
-  return { atMs, kind, message: '', fingerprints: ['a'], detail };
+  return { atMs, kind, message: '', fingerprints: ['a'], detail } as TimelineEvent;
 }
 
 const started = (atMs: number) => anEvent(atMs, 'received', { change: 'started' });

@@ -1,5 +1,5 @@
 import type { TimelineGap } from '@tocsin/api/report';
-import type { AcknowledgementDetail, DroppedDetail } from '@tocsin/api/timeline';
+import type { AcknowledgementDetail } from '@tocsin/api/timeline';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import type { Override } from '../../on-call/schedules/schedule';
 import type { LiveOverride } from '../../on-call/shifts/live-override';
@@ -64,7 +64,7 @@ export function buildRecording({ events, alerts, silences, overriddenShifts }: N
   return {
     firings,
     silences: listRecordedSilences(events, silences),
-    responses: events.filter(({ kind }) => kind === 'acknowledgement').map((event) => toResponse(event, firings)),
+    responses: events.flatMap((event) => toResponse(event, firings) ?? []),
     overrides: overriddenShifts.map(toOverride),
     deliveries: events.filter(isDeliveredNotification),
     gaps: listGaps(events),
@@ -73,9 +73,10 @@ export function buildRecording({ events, alerts, silences, overriddenShifts }: N
   };
 }
 
-function toResponse(event: TimelineEvent, firings: FiringIndex): RecordedResponse {
+function toResponse(event: TimelineEvent, firings: FiringIndex): RecordedResponse | null {
+  if (event.kind !== 'acknowledgement' || event.detail === undefined) return null;
   const { atMs, receiver = '', fingerprints = [] } = event;
-  const { action, by, note, to, untilMs = null } = event.detail as unknown as AcknowledgementDetail;
+  const { action, by, note, to, untilMs = null } = event.detail;
   const meant = fingerprints.flatMap((fingerprint) => firings.findAt(fingerprint, atMs) ?? []);
   return { action, atMs, by, note, untilMs, receiver, firings: meant, ...(to !== undefined && { to }) };
 }
@@ -86,33 +87,28 @@ function toOverride(shift: OverriddenShift): LiveOverride {
   return { ...shift, ...times, id: `${startMs}/${schedule}`, insteadOf: null, by: '', note: '' };
 }
 
-/** Matches the event of a start after downtime. Only its message has the time, in all versions. */
-const DOWNTIME = /; none was running since (\S+)$/;
-
-/** Returns the gap that a system event reports, or null if it reports none. */
-function toGap({ atMs, message, detail = {} }: TimelineEvent): RecordingGap | null {
-  if (detail['dropped'] !== undefined) {
-    const { fromMs, toMs } = detail as unknown as DroppedDetail;
-    return { reason: 'dropped events', fromMs, toMs };
-  }
-  const since = detail['notifier'] === 'started' ? DOWNTIME.exec(message)?.[1] : undefined;
-  return since === undefined ? null : { reason: 'downtime', fromMs: Date.parse(since), toMs: atMs };
+/** Returns the gap that an event reports, or null if it reports none. */
+function toGap({ atMs, kind, detail }: TimelineEvent): RecordingGap | null {
+  if (kind !== 'system') return null;
+  const { dropped, fromMs = atMs, toMs = atMs, downSinceMs } = detail ?? {};
+  if (dropped !== undefined) return { reason: 'dropped events', fromMs, toMs };
+  return downSinceMs === undefined ? null : { reason: 'downtime', fromMs: downSinceMs, toMs: atMs };
 }
 
 /** Returns the times of the reloads, except those that loaded the same configuration as the reload before. */
 function listConfigChanges(events: readonly TimelineEvent[]): number[] {
-  const reloads = events.filter(({ kind, detail }) => kind === 'config' && detail?.['hash'] !== undefined);
-  const changes = reloads.filter(({ detail }, index) => detail?.['hash'] !== reloads[index - 1]?.detail?.['hash']);
+  const reloads = events.filter((event) => event.kind === 'config').filter(({ detail }) => detail?.hash !== undefined);
+  const changes = reloads.filter(({ detail }, index) => detail?.hash !== reloads[index - 1]?.detail?.hash);
   return changes.map(({ atMs }) => atMs);
 }
 
-function causesRecheck({ kind, detail = {} }: TimelineEvent): boolean {
-  return kind === 'config' && ('override' in detail || 'hash' in detail);
+function causesRecheck({ kind, detail }: TimelineEvent): boolean {
+  return kind === 'config' && (detail?.override ?? detail?.hash) !== undefined;
 }
 
 /** Lists the times in which the timeline recorded nothing. */
 export function listGaps(events: readonly TimelineEvent[]): RecordingGap[] {
-  return events.filter(({ kind }) => kind === 'system').flatMap((event) => toGap(event) ?? []);
+  return events.flatMap((event) => toGap(event) ?? []);
 }
 
 /** Returns the gaps that overlap `period`, in the format of the API. */

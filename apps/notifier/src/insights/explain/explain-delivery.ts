@@ -256,7 +256,7 @@ function explainResolvedAlert(subject: DeliverySubject): DeliveryExplanation {
     return asSuppressed`Notified, but not that ${resolved}: ${suppression}.`;
   }
   if (alert.settledIn.includes(group.group.id)) {
-    const why = subject.past.map(readSuppressionText).find(Boolean) ?? 'suppressed';
+    const why = subject.past.map((event) => readSuppressionText(event)).find(Boolean) ?? 'suppressed';
     return asSuppressed`Notified, but not that ${resolved}: it was ${why}.`;
   }
   return asScheduled`${notification} will be sent ${nextFlush(group, nowMs)}.`;
@@ -282,7 +282,7 @@ function explainNeverNotified(subject: DeliverySubject, resolved: Sentence): Del
   const past = subject.past.filter((event) => event.group === group.group.id);
   const sent = past.find((event) => event.kind === 'delivered' && event.integration === integration.key);
   if (sent !== undefined) return asNotified`Last notified at ${{ atMs: sent.atMs }}.`;
-  const why = past.map(readSuppressionText).find(Boolean);
+  const why = past.map((event) => readSuppressionText(event)).find(Boolean);
   if (why) return explainUnsent('suppressed', sentence`${resolved} while it was ${why}`);
   if (suppression !== null) return asSuppressed`Not notified: ${resolved}, and is ${suppression}.`;
   if (past.length === 0 && last !== null && last.atMs >= alert.startsAtMs) {

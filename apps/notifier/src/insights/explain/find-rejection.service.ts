@@ -7,7 +7,7 @@ import { hasLabels } from '../../evaluator-api/rule-lookup';
 import { FloodsService } from '../../ingest/floods.service';
 import { RejectedAlertsService } from '../../ingest/rejected-alerts.service';
 import { describeShortage } from '../../storage/alerts/memory-budget';
-import { type DatedRejection, fromRejectedEvent } from '../../storage/timeline/rejection';
+import { type DatedRejection, listRejections } from '../../storage/timeline/rejection';
 import type { TimelineEvent } from '../../storage/timeline/timeline-event';
 import type { TimelineQuery } from '../../storage/timeline/timeline-queries.service';
 import type { Explanation } from './explanation';
@@ -49,7 +49,7 @@ export class FindRejectionService {
     const fromMs = Math.max(nowMs - LOOKBACK_MS, alert === null ? -Infinity : alert.updatedAtMs + 1);
     const events = await this.queryEvents({ kinds: ['rejected'], fromMs, toMs: nowMs, limit: MAX_EVENTS });
     const remembered = this.rejectedAlerts.listRecent().filter(({ atMs }) => atMs >= fromMs && atMs <= nowMs);
-    const rejections = [...remembered, ...events.map(fromRejectedEvent)].sort(descending('atMs'));
+    const rejections = [...remembered, ...listRejections(events)].sort(descending('atMs'));
 
     const isMeant = (rejected: Labels): boolean =>
       isExact || isFiring ? labelSetsEqual(rejected, labels) : hasLabels(rejected, typed);

@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { getDeliveryDetail } from '@tocsin/api/timeline';
 import { setNewest } from '@tocsin/common/collections';
 import { truncateRunes } from '@tocsin/common/text';
 import { Clock, resultWithin } from '@tocsin/common/time/clock';
@@ -45,7 +46,7 @@ export class UnfinishedGroupsService {
     const { events, latest } = await this.timeline.query({ ...ANY_EVENT, kinds: ['system'], fromMs, ...page });
     this.searchedUpTo = latest;
     for (const { event } of events.toReversed()) {
-      if (event.groupKey === undefined || event.detail?.['unfinishedAttempts'] === undefined) continue;
+      if (event.groupKey === undefined || getDeliveryDetail(event).unfinishedAttempts === undefined) continue;
       setNewest(this.atMsByGroupKey, MAX_GROUPS, truncateRunes(event.groupKey, MAX_GROUP_KEY_LENGTH), event.atMs);
     }
   }

@@ -1,3 +1,4 @@
+import { isTestNotification } from '@tocsin/api/timeline';
 import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { NO_AUDIT_LOG } from '@tocsin/http/server/access/audit-log';
@@ -82,7 +83,7 @@ describe('TestNotificationsService', () => {
       'delivered test notification to team by slack delivered, fallback message sent: template: x',
       'delivered test notification to team by webhook delivered',
     ]);
-    expect(events.every(({ group, detail }) => group === undefined && detail?.['isTest'] === true)).toBe(true);
+    expect(events.every((event) => event.group === undefined && isTestNotification(event))).toBe(true);
   });
 
   it('resolves the incident that it opened', async () => {

@@ -183,6 +183,7 @@ export class TestNotificationsService {
       detail: {
         isTest: true,
         durationMs,
+        ...(error !== undefined && { error }),
         ...(messageId !== undefined && { messageId }),
         ...(fallbackReason !== undefined && { fallbackReason }),
       },

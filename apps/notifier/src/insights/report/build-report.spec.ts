@@ -17,7 +17,7 @@ const at = (minute: number): number => START_MS + minute * 60_000;
 const toLabels = (alert: string) => ({ alertname: alert.split('/')[0] ?? '', instance: alert.split('/')[1] ?? '' });
 
 function anEvent(minute: number, kind: TimelineEvent['kind'], alerts: string[], detail: object): TimelineEvent {
-  return { atMs: at(minute), kind, message: '', fingerprints: alerts, detail: { ...detail } };
+  return { atMs: at(minute), kind, message: '', fingerprints: alerts, detail } as TimelineEvent;
 }
 
 function fires(alert: string, from: number, to: number, because = 'sender'): TimelineEvent[] {
@@ -65,7 +65,7 @@ function countLabelReads(events: TimelineEvent[]): number[] {
   const watch = (alert: EndedAlert): EndedAlert => ({ ...alert, labels: new Proxy<Labels>(alert.labels, { get }) });
   const watched = events.map((event) => {
     const { alerts = [] } = event.detail as Partial<ReceivedDetail>;
-    return { ...event, detail: { ...event.detail, alerts: alerts.map(watch) } };
+    return { ...event, detail: { ...event.detail, alerts: alerts.map(watch) } } as TimelineEvent;
   });
   const totals = Array.from(startBuild(watched), () => get.mock.calls.length);
   totals.push(get.mock.calls.length);
@@ -142,7 +142,7 @@ describe('buildReport', () => {
   });
 
   it('counts notifications about firing alerts by receiver if there are no people', () => {
-    const notified = (minute: number, detail: object) => ({ ...pages(minute, ['A'], 'chat'), detail: { ...detail } });
+    const notified = (minute: number, detail: object) => ({ ...pages(minute, ['A'], 'chat'), detail }) as TimelineEvent;
     const events = [
       ...fires('A', 0, 5),
       notified(1, {}),
@@ -158,7 +158,11 @@ describe('buildReport', () => {
       const events = Array.from({ length: size }, (_, n) => {
         const silence = silences(2, `{alertname="A",instance="other${n}"}`);
         const page = { ...pages(1, [`A/${n}`]), group: `g${n}` };
-        return [...fires(`A/${n}`, 0, 60), page, { ...silence, detail: { ...silence.detail, id: `s${n}` } }];
+        return [
+          ...fires(`A/${n}`, 0, 60),
+          page,
+          { ...silence, detail: { ...silence.detail, id: `s${n}` } } as TimelineEvent,
+        ];
       });
       return countLabelReads(events.flat()).reduce((sum, reads) => sum + reads);
     };

@@ -1,5 +1,4 @@
 // Finds out what people did about an escalation, and how it ended.
-import type { AcknowledgementDetail } from '@tocsin/api/timeline';
 import { appendTo, findMax } from '@tocsin/common/collections';
 import { forEachInSlices, type Sliced } from '@tocsin/common/time/slices';
 import type { TimelineEvent } from '../../storage/timeline/timeline-event';
@@ -78,9 +77,9 @@ function hasEndedWithNoData(firing: Firing): boolean {
 /** Returns the times at which each alert was acknowledged, by fingerprint, oldest first. */
 function* collectAcknowledgements(events: readonly TimelineEvent[]): Sliced<Map<string, number[]>> {
   const timesByFingerprint = new Map<string, number[]>();
-  for (const { kind, atMs, fingerprints = [], detail = {} } of events) {
+  for (const { kind, atMs, fingerprints = [], detail } of events) {
     if (kind !== 'acknowledgement') continue;
-    const { action, to } = detail as Partial<AcknowledgementDetail>;
+    const { action, to } = detail ?? {};
     // An event with `to` is a reassignment, which doesn't acknowledge anything.
     if (action !== 'acknowledged' || to !== undefined) continue;
     for (const fingerprint of fingerprints) appendTo(timesByFingerprint, fingerprint, atMs);

@@ -1,4 +1,5 @@
 // Keeps what the report needs from the timeline.
+import { getDeliveryDetail } from '@tocsin/api/timeline';
 import { appendTo } from '@tocsin/common/collections';
 import { ascending } from '@tocsin/common/order';
 import type { Labels } from '@tocsin/labels/label-set';
@@ -41,7 +42,7 @@ export class ReportTimeline {
     const page = this.isPerson === null ? readNotification(event) : toDeliveredPage(event, this.isPerson);
     if (page === null) return;
     const { atMs, receiver, group, fingerprints } = page;
-    const groupLabels = event.detail?.['groupLabels'] as Labels | undefined;
+    const groupLabels = getDeliveryDetail(event).groupLabels;
     appendTo(this.pagesByGroup, group, { atMs, receiver, group, fingerprints, groupLabels });
   }
 
@@ -57,11 +58,11 @@ export class ReportTimeline {
  * other event, and for the update that follows an acknowledgement.
  */
 function readNotification(event: TimelineEvent): DeliveredPage | null {
-  if (!isDeliveredNotification(event) || event.detail?.['reason'] === 'acknowledged') return null;
+  if (!isDeliveredNotification(event) || getDeliveryDetail(event).reason === 'acknowledged') return null;
   const fingerprints = listNotifiedAsFiring(event);
   if (fingerprints.length === 0) return null;
   const { receiver = '', group = '' } = event;
   // A notification's sequence number doubles as the time of its flush, which all integrations of a receiver share.
-  const sequence = event.detail?.['sequence'];
+  const sequence = getDeliveryDetail(event).sequence;
   return { atMs: typeof sequence === 'number' ? sequence : event.atMs, receiver, group, fingerprints };
 }

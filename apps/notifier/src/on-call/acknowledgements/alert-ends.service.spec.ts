@@ -20,7 +20,9 @@ interface Known {
 
 function haveResolved({ stored, changes = [], redis }: Known, fingerprints = ['a']): Promise<boolean> {
   const store = { alerts: new Map(stored && [['a', stored]]) };
-  const events = changes.map((detail) => ({ fingerprints: ['a'], detail }) as unknown as TimelineEvent);
+  const events = changes.map(
+    (detail) => ({ kind: 'received', fingerprints: ['a'], detail }) as unknown as TimelineEvent,
+  );
   const timeline = { forEach: async (_: unknown, visit: (event: TimelineEvent) => void) => events.forEach(visit) };
   const connection = { status: () => redis ?? null };
   const service = new AlertEndsService(store as never, timeline as never, connection as never, clock);

@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { isRealResolution, type ReceivedDetail } from '@tocsin/api/timeline';
+import { isRealResolution } from '@tocsin/api/timeline';
 import { Clock } from '@tocsin/common/time/clock';
 import { AlertStore } from '../../storage/alerts/alert-store';
 import { whyResolved } from '../../storage/alerts/why-resolved';
@@ -43,7 +43,8 @@ export class AlertEndsService {
     const unseen = new Set(fingerprints);
     let resolved = 0;
     await this.timeline.forEach({ kinds: ['received'], fromMs }, (event) => {
-      const { change, because } = (event.detail ?? {}) as Partial<ReceivedDetail>;
+      if (event.kind !== 'received') return;
+      const { change, because } = event.detail ?? {};
       if (change !== 'started' && change !== 'resolved') return;
       for (const fingerprint of event.fingerprints ?? []) {
         // The events come newest first.

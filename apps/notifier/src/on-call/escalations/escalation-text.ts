@@ -45,6 +45,11 @@ export function describeEscalation(
   return [...paged, `${start}: ${next.names.join(', ') || 'no one on call'} at `, { atMs: dueMs }];
 }
 
+/** Returns whether someone was paged, and the policy has no further step. */
+export function hasNoStepsLeft(escalation: Escalation, steps: readonly ResolvedStep[]): boolean {
+  return findNextStep(escalation, steps) === null && sortPagesByTime(escalation).length > 0;
+}
+
 function getContactTitle(kind: string): string {
   if (kind === 'twilio') return 'Phone call';
   return kind === 'ntfy' ? kind : capitalizeName(kind);

@@ -6,11 +6,10 @@ import type { NotifyReason } from '../notifications/notification-record';
 import { narrowEventToAlert, describeNotifyReason, buildReceivedEvents } from './alert-events';
 import type { TimelineEvent } from './timeline-event';
 
-const batch = (event: Partial<TimelineEvent>): TimelineEvent => {
-  return { atMs: 1, kind: 'received', fingerprints: ['a', 'b', 'c'], message: '', ...event };
+const batch = (event: object): TimelineEvent => {
+  return { atMs: 1, kind: 'received', fingerprints: ['a', 'b', 'c'], message: '', ...event } as TimelineEvent;
 };
-const messageOf = (event: Partial<TimelineEvent>, fingerprint = 'b') =>
-  narrowEventToAlert(batch(event), fingerprint).message;
+const messageOf = (event: object, fingerprint = 'b') => narrowEventToAlert(batch(event), fingerprint).message;
 
 describe('narrowEventToAlert', () => {
   it('keeps what is known of this alert', () => {

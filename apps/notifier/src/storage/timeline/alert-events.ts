@@ -3,54 +3,66 @@ import {
   type ReceivedDetail,
   RESOLVED_TEXTS,
   type ResolvedBecause,
-  type SuppressionDetail,
   describeNoDataEnd,
 } from '@tocsin/api/timeline';
 import { chunk } from '@tocsin/common/collections';
 import { joinShown } from '@tocsin/common/format-count';
+import { joinNonEmpty } from '@tocsin/common/text';
 import { type Alert, isResolved, NO_DATA, getDisplayAnnotations, getNoDataEndReason } from '@tocsin/labels/alert';
 import { fingerprint as fingerprintOf } from '@tocsin/labels/fingerprint';
 import { type Labels, formatLabelSet, createLabels, labelValue } from '@tocsin/labels/label-set';
 import type { AlertWrite } from '../alerts/alert-store';
 import { resolvedText, whyResolved } from '../alerts/why-resolved';
 import type { NotifyReason } from '../notifications/notification-record';
-import type { TimelineEvent } from './timeline-event';
+import type { EventOfKind, TimelineEvent } from './timeline-event';
 
 /** Narrows an event about several alerts to the one with this fingerprint, adapting its message and details. */
 export function narrowEventToAlert(event: TimelineEvent, fingerprint: string): TimelineEvent {
   if ((event.fingerprints?.length ?? 0) <= 1) return event;
   const one = { ...event, fingerprints: [fingerprint] };
-  if (event.kind === 'received') return narrowReceived(one, fingerprint);
-  if (event.kind === 'verdict') return narrowSuppressed(one, fingerprint);
-  return event.kind === 'delivered' ? narrowDelivered(one, event.fingerprints?.length ?? 0, fingerprint) : one;
+  if (one.kind === 'received') return narrowReceived(one, fingerprint);
+  if (one.kind === 'verdict') return narrowSuppressed(one, fingerprint);
+  return one.kind === 'delivered' ? narrowDelivered(one, event.fingerprints?.length ?? 0, fingerprint) : one;
 }
 
-function narrowReceived(event: TimelineEvent, fingerprint: string): TimelineEvent {
-  const { alerts, ...change } = (event.detail ?? {}) as unknown as ReceivedDetail;
+function narrowReceived(event: EventOfKind<'received'>, fingerprint: string): TimelineEvent {
+  if (event.detail === undefined) return event;
+  const { alerts, ...change } = event.detail;
   const detail = { ...change, ...(alerts && { alerts: alerts.filter((alert) => alert.fingerprint === fingerprint) }) };
   return { ...event, message: describeAlertChange(detail), detail };
 }
 
-function narrowSuppressed(event: TimelineEvent, fingerprint: string): TimelineEvent {
-  const { suppressed = [] } = (event.detail ?? {}) as Partial<SuppressionDetail>;
+function narrowSuppressed(event: EventOfKind<'verdict'>, fingerprint: string): TimelineEvent {
+  const { suppressed = [] } = event.detail ?? {};
   const own = suppressed.find(({ fingerprints }) => fingerprints.includes(fingerprint));
   if (own === undefined) return event;
-  return { ...event, message: own.text, detail: own.kind === undefined ? {} : { suppressedBy: [own.kind] } };
+  const { text, kind, cause } = own;
+  return { ...event, message: text, detail: { ...(kind && { suppressedBy: [kind] }), ...(cause && { cause }) } };
 }
 
 /**
  * Returns why an event says its alert is suppressed, such as `silenced by jane: moving eu1`, without the silence's ID.
  * Null if the event reports no suppression.
  */
-export function readSuppressionText({ message, detail }: TimelineEvent): string | null {
-  const { suppressedBy = [] } = (detail ?? {}) as Partial<SuppressionDetail>;
-  return suppressedBy.length === 0 ? null : message.replace(/^silenced by [\da-f-]{36} \((.*)\)$/s, 'silenced by $1');
+export function readSuppressionText(
+  { kind, message, detail }: TimelineEvent,
+  { hasComments = true } = {},
+): string | null {
+  if (kind !== 'verdict' || !detail?.suppressedBy?.length) return null;
+  if (detail.cause?.kind !== 'silence') return message;
+  const notes = detail.cause.silences.map(({ id, createdBy, comment }) => {
+    return joinNonEmpty([createdBy || id, hasComments ? comment : ''], ': ');
+  });
+  return `silenced by ${notes.join(' and by ')}`;
 }
 
 /** Replaces the alert counts in a delivery's message with the state in which this one alert was sent. */
-function narrowDelivered(event: TimelineEvent, count: number, fingerprint: string): TimelineEvent {
-  const resolved = (event.detail?.['resolved'] ?? []) as readonly string[];
-  const noData = (event.detail?.['noData'] ?? []) as readonly string[];
+function narrowDelivered(
+  event: EventOfKind<'attempt' | 'delivered' | 'failed' | 'warning'>,
+  count: number,
+  fingerprint: string,
+): TimelineEvent {
+  const { resolved = [], noData = [] } = event.detail ?? {};
   const isResolved = resolved.includes(fingerprint);
   const message = event.message.replace(
     `: ${formatAlertCounts(count - resolved.length, resolved.length, noData.length)}`,
@@ -92,6 +104,8 @@ export function formatAlertCounts(firing: number, resolved: number, noData = 0):
   ];
   return counts.filter((text) => text !== false).join(', ');
 }
+
+type ReceivedEvent = EventOfKind<'received'> & { readonly detail: ReceivedDetail };
 
 /** The kinds of change to an alert. The API returns these values in an event's `detail`. */
 type Change = ReceivedDetail['change'];
@@ -139,7 +153,7 @@ export function buildReceivedEvents(
  * Adds `timedOutAtMs` to the `started` events of alerts that timed out and returned between two flushes. A backtest
  * needs it, because a shorter `group_interval` would have sent notifications about that gap.
  */
-function withTimeouts(events: TimelineEvent[], writes: readonly AlertWrite[], nowMs: number): TimelineEvent[] {
+function withTimeouts(events: ReceivedEvent[], writes: readonly AlertWrite[], nowMs: number): TimelineEvent[] {
   if (events.length === 0) return events;
   const endMsByFingerprint = new Map<string, number>();
   for (const write of writes) {
@@ -171,7 +185,7 @@ export function buildTimedOutEvents(groupId: string, alerts: readonly Alert[], n
   );
 }
 
-function resolvedEvents(alerts: readonly Alert[], nowMs: number): TimelineEvent[] {
+function resolvedEvents(alerts: readonly Alert[], nowMs: number): ReceivedEvent[] {
   const byReason = Map.groupBy(alerts, (alert): ResolvedBecause => whyResolved(alert, nowMs)?.because ?? 'sender');
   return Array.from(byReason).flatMap(([because, some]) => buildEvents({ change: 'resolved', because }, some, nowMs));
 }
@@ -197,7 +211,7 @@ function changeWhileFiring(before: Labels, after: Labels): Change {
   return noDataReason === undefined ? 'data-back' : 'no-data';
 }
 
-function buildEvents(change: Omit<ReceivedDetail, 'alerts'>, alerts: readonly Alert[], nowMs: number): TimelineEvent[] {
+function buildEvents(change: Omit<ReceivedDetail, 'alerts'>, alerts: readonly Alert[], nowMs: number): ReceivedEvent[] {
   const isEnd = change.change === 'resolved' || change.change === 'ended';
   return chunk(alerts, MAX_DESCRIBED).map((some) => {
     const detail = { ...change, ...(isEnd && { alerts: some.map((alert) => endedAlert(alert, nowMs)) }) };

@@ -1,4 +1,3 @@
-import type { NotifierDetail } from '@tocsin/api/timeline';
 import type { TimelineEvent } from './timeline-event';
 
 /** A notifier records a few events, such as an import, up to this long before it records its start. */
@@ -10,8 +9,8 @@ const STARTUP_MS = 10 * 60_000;
  * event, or Infinity if it is empty.
  */
 export function hasDeletedEvents(events: readonly TimelineEvent[], beginsAtMs: number): boolean {
-  const first = events.find(({ kind, detail }) => kind === 'system' && detail?.['notifier'] !== undefined);
-  if (first === undefined) return Number.isFinite(beginsAtMs);
-  const { notifier } = first.detail as Partial<NotifierDetail>;
+  const first = events.find(({ kind, detail }) => kind === 'system' && detail?.notifier !== undefined);
+  if (first?.kind !== 'system') return Number.isFinite(beginsAtMs);
+  const { notifier } = first.detail ?? {};
   return notifier !== 'started' || first.atMs - beginsAtMs > STARTUP_MS;
 }

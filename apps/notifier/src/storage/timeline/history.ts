@@ -61,7 +61,7 @@ export function* buildHistory(
     }
     yield;
   }
-  for (const alert of [...events.flatMap(listEndedAlerts), ...stored])
+  for (const alert of [...events.flatMap(api.listEndedAlerts), ...stored])
     traces.get(alert.fingerprint)?.alerts.push(alert);
   const wanted: Trace[] = [];
   for (const trace of traces.values()) {
@@ -128,12 +128,15 @@ function isWanted({ alerts: [alert], events }: Trace, question: HistoryQuery): b
   const isAsked = (event: TimelineEvent): boolean =>
     event.atMs <= (toMs ?? Infinity) &&
     (kinds === null ||
-      (kinds.includes(event.kind) && (event.kind !== 'received' || listEndedAlerts(event).length > 0))) &&
+      (kinds.includes(event.kind) && (event.kind !== 'received' || api.listEndedAlerts(event).length > 0))) &&
     receivers.every(({ matches }) => event.integration !== undefined && matches(event.receiver ?? '')) &&
-    (!isPeopleOnly || event.kind === 'acknowledgement' || event.detail?.['calledAtMs'] !== undefined);
+    (!isPeopleOnly || event.kind === 'acknowledgement' || api.getDeliveryDetail(event).calledAtMs !== undefined);
   if (!matchesLabels(ofLabels, alert.labels) || !events.some(isAsked)) return false;
   if (text === null) return true;
-  const people = events.flatMap((event) => [event.receiver, event.detail?.['by']]);
+  const people = events.flatMap(({ kind, receiver, detail }) => [
+    receiver,
+    kind === 'acknowledgement' ? detail?.by : '',
+  ]);
   const texts = [...Object.values(alert.labels), ...Object.values(alert.annotations), ...new Set(people)];
   return texts.join('\n').toLowerCase().includes(text.toLowerCase());
 }
@@ -146,8 +149,8 @@ function describeOutcome(
 ) {
   const noData = getNoDataEndReason(alert, alert.endsAtMs);
   if (!isFiring && noData !== undefined) return { state: 'no data', outcome: api.describeNoDataEnd(noData) } as const;
-  const taken = events.find(({ kind }) => kind === 'acknowledgement');
-  const { action, by } = (taken?.detail ?? {}) as Partial<api.AcknowledgementDetail>;
+  const taken = events.find((event) => event.kind === 'acknowledgement');
+  const { action, by } = taken?.detail ?? {};
   if (taken !== undefined && action === 'acknowledged') {
     const after = formatPrometheusDuration(Math.max(1, Math.round((taken.atMs - startsAtMs) / 60_000)) * 60_000);
     return {
@@ -157,8 +160,7 @@ function describeOutcome(
   }
   // Only the latest event counts, because a later notification shows that a suppression has ended.
   const latest = events.find((one) => one.kind !== 'received' && one.fingerprints?.includes(alert.fingerprint));
-  const suppression = latest && readSuppressionText(narrowEventToAlert(latest, alert.fingerprint));
-  const why = suppression?.replace(/^(silenced.*?): .*/s, '$1');
+  const why = latest && readSuppressionText(narrowEventToAlert(latest, alert.fingerprint), { hasComments: false });
   const end = api.isInferredEnd(alert.reason) ? 'ended' : 'resolved';
   if (why) return { state: 'suppressed', outcome: isFiring ? why : `${end} while ${why}` } as const;
   if (isFiring) return { state: 'firing', outcome: 'still firing' } as const;
@@ -170,7 +172,7 @@ function summarizeReceivers(events: readonly TimelineEvent[]): api.HistoryRow['r
   return Array.from(
     Map.groupBy(notifications, ({ receiver }) => receiver ?? ''),
     ([name, own]) => {
-      const bad = own.find(({ kind, detail }) => kind === 'failed' || detail?.['fallbackReason'] !== undefined);
+      const bad = own.find((one) => one.kind === 'failed' || api.getDeliveryDetail(one).fallbackReason !== undefined);
       const problem =
         bad && ({ kind: bad.kind === 'delivered' ? 'fallback message' : 'failed', message: bad.message } as const);
       const sent = countIf(own, ({ kind }) => kind === 'delivered');
@@ -182,8 +184,9 @@ function summarizeReceivers(events: readonly TimelineEvent[]): api.HistoryRow['r
 /** Lists the pages in these events, oldest first. A page to several contact methods counts once. */
 function listPages(events: readonly TimelineEvent[]): api.History['pages'] {
   const pages = new Map<string, api.History['pages'][number]>();
-  for (const { kind, group, receiver = '', detail = {} } of events) {
-    const atMs = detail['calledAtMs'];
+  for (const event of events) {
+    const { kind, group, receiver = '' } = event;
+    const atMs = api.getDeliveryDetail(event).calledAtMs;
     if (typeof atMs !== 'number') continue;
     const key = `${atMs} ${group} ${receiver}`;
     pages.set(key, { receiver, atMs, isDelivered: kind === 'delivered' || pages.get(key)?.isDelivered === true });
@@ -195,10 +198,6 @@ function listPages(events: readonly TimelineEvent[]): api.History['pages'] {
 function collectEvents(traces: readonly Trace[], toMs: number | null): TimelineEvent[] {
   const all = unique(traces.flatMap(({ events }) => events));
   return all.filter(({ atMs }) => atMs <= (toMs ?? Infinity)).sort(descending('atMs'));
-}
-
-export function listEndedAlerts({ detail }: TimelineEvent): readonly api.EndedAlert[] {
-  return (detail as Partial<api.ReceivedDetail> | undefined)?.alerts ?? [];
 }
 
 /** Returns the key by which alerts share a row: their name, severity, and namespace or node. */

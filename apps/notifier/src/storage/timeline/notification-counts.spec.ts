@@ -42,8 +42,8 @@ describe('notificationCounts', () => {
   });
 
   it('has the error of the last notification if it failed', () => {
-    const message = 'notification to team by slack failed (first notification): status 403: no (really): never';
-    const [counts] = count([{ ...event(20, 'failed'), message }, event(10, 'delivered')]);
+    const detail = { reason: 'first notification', error: 'status 403: no (really): never' };
+    const [counts] = count([{ ...event(20, 'failed'), kind: 'failed', detail }, event(10, 'delivered')]);
     expect(counts?.last).toMatchObject({ outcome: 'failed', error: 'status 403: no (really): never' });
   });
 

@@ -7,7 +7,7 @@ const isPerson = createPersonTest({ people: ['alice'], receivers: [{ name: 'alic
 function aDelivery(integration: string, detail: object, others: Partial<TimelineEvent> = {}): TimelineEvent {
   const [receiver = ''] = integration.split('/');
   const event = { atMs: 1_500, kind: 'delivered', message: '', group: 'g', fingerprints: ['a'] } as const;
-  return { ...event, receiver, integration, detail: { sequence: 1_000, ...detail }, ...others };
+  return { ...event, receiver, integration, detail: { sequence: 1_000, ...detail }, ...others } as TimelineEvent;
 }
 
 const LOUD = { calledAtMs: 1_000 };

@@ -1,5 +1,5 @@
 // Defines what counts as a page, for the backtest and the report.
-import { isTestNotification } from '@tocsin/api/timeline';
+import { getDeliveryDetail, isTestNotification } from '@tocsin/api/timeline';
 import { unique } from '@tocsin/common/collections';
 import { ascending } from '@tocsin/common/order';
 import type { TimelineEvent } from './timeline-event';
@@ -59,7 +59,7 @@ export function listDeliveredPages(events: Iterable<TimelineEvent>, isPerson: Pe
 export function toDeliveredPage(event: TimelineEvent, isPerson: PersonTest): DeliveredPage | null {
   if (!isDeliveredNotification(event)) return null;
   const { receiver = '', group = '', integration = '' } = event;
-  const { calledAtMs: pagedAtMs, reason, sequence } = event.detail ?? {};
+  const { calledAtMs: pagedAtMs, reason, sequence } = getDeliveryDetail(event);
   const toPage = (atMs: number) => ({ atMs, receiver, group, fingerprints: listNotifiedAsFiring(event) });
   if (typeof pagedAtMs === 'number' && isPerson(receiver)) return toPage(pagedAtMs);
   if (reason !== 'first notification' || !PAGING_SERVICE.test(integration)) return null;
@@ -73,8 +73,10 @@ export function isDeliveredNotification(event: TimelineEvent): boolean {
 }
 
 /** Returns the fingerprints of the alerts that the notification of a `delivered` event lists as firing. */
-export function listNotifiedAsFiring({ fingerprints = [], detail }: TimelineEvent): readonly string[] {
-  if (detail?.['resolved'] === undefined) return fingerprints;
-  const resolved = new Set(detail['resolved'] as readonly string[]);
+export function listNotifiedAsFiring(event: TimelineEvent): readonly string[] {
+  const { fingerprints = [] } = event;
+  const detail = getDeliveryDetail(event);
+  if (detail.resolved === undefined) return fingerprints;
+  const resolved = new Set(detail.resolved);
   return fingerprints.filter((fingerprint) => !resolved.has(fingerprint));
 }

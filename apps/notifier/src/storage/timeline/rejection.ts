@@ -89,7 +89,7 @@ export function toRejectedEvent(rejection: Rejection, atMs: number): TimelineEve
   };
 }
 
-/** Returns the rejection in a timeline event, which must be of the kind `rejected`. */
-export function fromRejectedEvent({ atMs, detail }: TimelineEvent): DatedRejection {
-  return { ...(detail as unknown as RejectedDetail), atMs };
+/** Returns the rejections that these events record. */
+export function listRejections(events: readonly TimelineEvent[]): DatedRejection[] {
+  return events.flatMap(({ atMs, kind, detail }) => (kind === 'rejected' && detail ? { ...detail, atMs } : []));
 }

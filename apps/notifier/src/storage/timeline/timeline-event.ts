@@ -1,7 +1,12 @@
 import type * as api from '@tocsin/api/timeline';
 
 /** An event of the notification history. Its message must not contain secrets. */
-export interface TimelineEvent extends Omit<api.TimelineEvent, 'at'> {
+export type TimelineEvent = StoredFields & api.EventFacts;
+
+/** The events of one kind. */
+export type EventOfKind<Kind extends api.TimelineKind> = TimelineEvent & { readonly kind: Kind };
+
+interface StoredFields extends api.EventFields {
   readonly atMs: number;
   /**
    * Deduplicates events that every flush repeats: the event is stored only if `value` differs from the last one stored

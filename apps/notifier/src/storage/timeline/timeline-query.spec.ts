@@ -14,12 +14,13 @@ const anyEvent: TimelineFilter = {
   toMs: null,
 };
 
-const event = (overrides: Partial<TimelineEvent> = {}): TimelineEvent => ({
-  atMs: 1_000,
-  kind: 'verdict',
-  message: 'something',
-  ...overrides,
-});
+const event = (overrides: Partial<TimelineEvent> = {}): TimelineEvent =>
+  ({
+    atMs: 1_000,
+    kind: 'verdict',
+    message: 'something',
+    ...overrides,
+  }) as TimelineEvent;
 
 const search = (filter: Partial<TimelineFilter>, events: readonly TimelineEvent[], lines?: number) => {
   const text = events.map(encodeEvent).join('\n');
@@ -49,9 +50,13 @@ describe('TimelineSearch', () => {
     ['a fingerprint that is only in the details', { fingerprint: 'bb' }, { detail: { by: 'bb' } }],
     ['part of a fingerprint', { fingerprint: 'b' }, { fingerprints: ['bb'] }],
     ['the unwanted reason', { exceptReason: 'a' }, { detail: { reason: 'a', sequence: 1 } }],
-    ['the unwanted reason after other details', { exceptReason: 'a' }, { detail: { sequence: 1, reason: 'a' } }],
+    [
+      'the unwanted reason after other details',
+      { exceptReason: 'a' },
+      { kind: 'delivered', detail: { sequence: 1, reason: 'a' } },
+    ],
     ['another group', { group: 'g' }, { group: 'gg' }],
-    ['a group that is only in the details', { group: 'g' }, { group: 'h', detail: { group: 'g' } }],
+    ['a group that is only in the details', { group: 'g' }, { group: 'h', detail: { groupLabels: { group: 'g' } } }],
     ['another integration', { integration: 'a/webhook/0' }, { integration: 'a/webhook/1' }],
     ['another kind', { kinds: ['received'] }, {}],
     ['several other kinds', { kinds: ['received', 'system'] }, {}],

@@ -1,6 +1,7 @@
 import {
   type EscalationHistory,
-  extractError,
+  getDeliveryDetail,
+  getFailureReason,
   type IntegrationHistory,
   isFailedNotification,
   isTestNotification,
@@ -118,10 +119,10 @@ export class TimelineSearch {
     return (
       (fromMs === null || event.atMs >= fromMs) &&
       (toMs === null || event.atMs <= toMs) &&
-      (exceptReason === undefined || event.detail?.['reason'] !== exceptReason) &&
+      (exceptReason === undefined || getDeliveryDetail(event).reason !== exceptReason) &&
       (kinds === null || kinds.includes(event.kind)) &&
       (group === null || event.group === group) &&
-      (receiver === null || event.receiver === receiver || event.detail?.['groupReceiver'] === receiver) &&
+      (receiver === null || event.receiver === receiver || getDeliveryDetail(event).groupReceiver === receiver) &&
       (integration === null || event.integration === integration) &&
       (fingerprint === null || (event.fingerprints?.includes(fingerprint) ?? false)) &&
       (this.alerts === null || (event.fingerprints?.some((each) => this.alerts?.has(each)) ?? false))
@@ -142,10 +143,12 @@ export function countNotificationsByHour(events: readonly TimelineEvent[]): Inte
   const warnings = events.filter(({ kind }) => kind === 'warning');
   const warningsByIntegration = Map.groupBy(warnings, ({ integration }) => integration);
   return Array.from(outcomesByIntegration, ([integration, own]) => {
-    const fallbacks = own.filter((one) => one.detail?.['fallbackReason'] !== undefined && !isTestNotification(one));
+    const fallbacks = own.filter(
+      (one) => getDeliveryDetail(one).fallbackReason !== undefined && !isTestNotification(one),
+    );
     const last = fallbacks[0] && {
       at: formatRfc3339Millis(fallbacks[0].atMs),
-      error: String(fallbacks[0].detail?.['fallbackReason']),
+      error: String(getDeliveryDetail(fallbacks[0]).fallbackReason),
     };
     const [warning] = warningsByIntegration.get(integration) ?? [];
     return {
@@ -157,14 +160,15 @@ export function countNotificationsByHour(events: readonly TimelineEvent[]): Inte
   });
 }
 
-function toMissedRecipients({ atMs, detail = {} }: TimelineEvent): NonNullable<IntegrationHistory['missedRecipients']> {
-  return { at: formatRfc3339Millis(atMs), addresses: String(detail['addresses']), error: String(detail['error']) };
+function toMissedRecipients(event: TimelineEvent): NonNullable<IntegrationHistory['missedRecipients']> {
+  const { addresses = '', error = '' } = getDeliveryDetail(event);
+  return { at: formatRfc3339Millis(event.atMs), addresses, error };
 }
 
 /** Counts the notifications that escalation policies sent, by the receiver that has the policy and by hour. */
 export function countEscalationsByHour(events: readonly TimelineEvent[]): EscalationHistory[] {
-  const escalated = events.filter((one) => isOutcome(one) && one.detail?.['groupReceiver'] !== undefined);
-  const outcomesByReceiver = Map.groupBy(escalated, ({ detail }) => String(detail?.['groupReceiver']));
+  const escalated = events.filter((one) => isOutcome(one) && getDeliveryDetail(one).groupReceiver !== undefined);
+  const outcomesByReceiver = Map.groupBy(escalated, (one) => String(getDeliveryDetail(one).groupReceiver));
   return Array.from(outcomesByReceiver, ([receiver, own]) => ({ receiver, ...summarizeOutcomes(own) }));
 }
 
@@ -178,13 +182,16 @@ function summarizeOutcomes(events: readonly TimelineEvent[]): Pick<IntegrationHi
   const byHour = [...Map.groupBy(counted, ({ atMs }) => startOfHour(atMs))].sort(([a], [b]) => a - b);
   const hours = byHour.map(([fromMs, all]) => {
     const sent = all.filter(({ kind }) => kind === 'delivered');
-    const retried = countIf(sent, ({ detail }) => Number(detail?.['attempts']) > 1);
+    const retried = countIf(sent, (one) => Number(getDeliveryDetail(one).attempts) > 1);
     return { from: formatRfc3339Millis(fromMs), sent: sent.length, retried, failed: all.length - sent.length };
   });
   return { hours, last: toOutcome(events.reduce((a, b) => (b.atMs > a.atMs ? b : a))) };
 }
 
-function toOutcome({ atMs, kind, message }: TimelineEvent): IntegrationHistory['last'] {
+function toOutcome(event: TimelineEvent): IntegrationHistory['last'] {
+  const { atMs, kind } = event;
   const at = formatRfc3339Millis(atMs);
-  return kind === 'delivered' ? { at, outcome: 'delivered' } : { at, outcome: 'failed', error: extractError(message) };
+  return kind === 'delivered'
+    ? { at, outcome: 'delivered' }
+    : { at, outcome: 'failed', error: getFailureReason(event) };
 }

@@ -11,7 +11,7 @@ const event: TimelineEvent = {
   receiver: 'r',
   integration: 'r/webhook/0',
   message: 'line\nbreak',
-  detail: { state: { key: 'no', value: 'no' }, list: [1] },
+  detail: { state: { key: 'no', value: 'no' }, list: [1] } as never,
   state: { key: '},"atMs":1', value: 'b' },
 };
 
@@ -27,8 +27,8 @@ describe('encodeEvent', () => {
     const circular: Record<string, unknown> = {};
     circular['self'] = circular;
     const { detail: _, ...rest } = event;
-    expect(decodeEvent(encodeEvent({ ...event, detail: circular }))).toEqual(rest);
-    expect(decodeEvent(encodeEvent({ ...event, detail: { big: 1n } }))).toEqual(rest);
+    expect(decodeEvent(encodeEvent({ ...event, detail: circular as never }))).toEqual(rest);
+    expect(decodeEvent(encodeEvent({ ...event, detail: { big: 1n } as never }))).toEqual(rest);
   });
 });
 

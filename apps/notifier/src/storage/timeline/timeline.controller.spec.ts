@@ -103,7 +103,7 @@ describe('GET /api/tocsin/v1/timeline', () => {
             kind: 'verdict',
             group: 'g',
             message: 'x',
-            detail: { a: 1 },
+            detail: { verdict: 'due' },
             state: { key: 'k', value: 'v' },
           },
         },
@@ -115,7 +115,14 @@ describe('GET /api/tocsin/v1/timeline', () => {
     expect(status).toBe(200);
     expect(JSON.parse(text)).toEqual({
       events: [
-        { id: '7.2', at: '2026-01-01T00:00:00.000Z', kind: 'verdict', group: 'g', message: 'x', detail: { a: 1 } },
+        {
+          id: '7.2',
+          at: '2026-01-01T00:00:00.000Z',
+          kind: 'verdict',
+          group: 'g',
+          message: 'x',
+          detail: { verdict: 'due' },
+        },
       ],
       next: '7.2',
       latest: '8',

@@ -122,7 +122,7 @@ describe('TimelineService', () => {
     const calls: string[][] = [];
     store.append = async (events) => void calls.push(events.map(({ message }) => message));
     const detail = { alerts: [{ annotations: { summary: 'x'.repeat(2 ** 20) } }] };
-    const recordLarge = () => timeline.record({ atMs: 0, kind: 'received', message: 'large', detail });
+    const recordLarge = () => timeline.record({ atMs: 0, kind: 'received', message: 'large', detail: detail as never });
     upTo(Math.ceil(MAX_WAITING_BYTES / 2 ** 20)).forEach(recordLarge);
     record(...upTo(2_000).map(() => 'small'.repeat(200)));
     await timeline.flush();
@@ -187,7 +187,13 @@ describe('TimelineQueriesService', () => {
     for (const name of ['a', 'b', 'c']) {
       timeline.record({ atMs: 0, kind: 'delivered', fingerprints: [name], message: name });
     }
-    timeline.record({ atMs: 0, kind: 'received', fingerprints: ['b', 'c'], message: 'end', detail: { alerts: ended } });
+    timeline.record({
+      atMs: 0,
+      kind: 'received',
+      fingerprints: ['b', 'c'],
+      message: 'end',
+      detail: { alerts: ended } as never,
+    });
     const parsed = parseMatchers('alertname="DiskFull"', 'utf8');
     const { events } = await query({ matchers: parsed.ok ? parsed.matchers : [], kinds: ['delivered'] });
     expect(events.map(({ event }) => event.message)).toEqual(['b', 'a']);

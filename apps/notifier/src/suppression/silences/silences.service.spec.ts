@@ -87,7 +87,11 @@ describe('SilencesService', () => {
         { ...fields, Id: id, StartsAt: '2026-01-01T00:00:10Z', EndsAt: '2026-01-01T00:00:10Z', Matchers: 'a=1' },
       ],
     ]);
-    expect(events.map(({ kind, message, detail }) => [kind, message, detail?.['id'], detail?.['replaces']])).toEqual([
+    expect(
+      events
+        .filter((event) => event.kind === 'silence')
+        .map(({ kind, message, detail }) => [kind, message, detail?.id, detail?.replaces]),
+    ).toEqual([
       ['silence', 'silence {alertname="X",a=~"b\\""} created by me: because', 'id1', undefined],
       ['silence', 'silence {alertname="X",a=~"b\\""} updated (created by me: more)', 'id1', undefined],
       ['silence', 'silence {a="1"} created by me: because (replaces id1)', id, 'id1'],
@@ -101,7 +105,12 @@ describe('SilencesService', () => {
     await service.set(draft());
     await service.set(draft({ id: 'id1', startsAtMs: service.get('id1')!.startsAtMs }), 'bob');
     await service.expire('id1', 'eve');
-    expect(events.slice(1).map(({ message, detail }) => [message, detail?.['changedBy']])).toEqual([
+    expect(
+      events
+        .filter((event) => event.kind === 'silence')
+        .slice(1)
+        .map(({ message, detail }) => [message, detail?.changedBy]),
+    ).toEqual([
       ['silence {alertname="X",a=~"b\\""} updated by bob (created by me: because)', 'bob'],
       ['silence {alertname="X",a=~"b\\""} expired by eve (created by me: because)', 'eve'],
     ]);

@@ -1,4 +1,4 @@
-import type { ReceivedDetail, TimelineEvent, TimelinePage } from '@tocsin/api/timeline';
+import { listEndedAlerts, type TimelineEvent, type TimelinePage } from '@tocsin/api/timeline';
 import type { DescribedAlert } from '@tocsin/labels/naming/alert-hints';
 import { getAlertTarget } from '@tocsin/labels/naming/alert-target';
 
@@ -9,12 +9,14 @@ const MAX_TARGETS = 3;
  * Returns whether an event only repeats others: a reminder that pages no one, a further failed attempt, an update of a
  * firing alert, or the decision to notify, whose outcome has its own event.
  */
-export function isRoutine({ kind, detail = {} }: TimelineEvent): boolean {
-  if (kind === 'received') return detail['change'] === 'changed';
-  if (kind === 'verdict') return detail['verdict'] !== undefined;
-  if (kind === 'attempt') return Number(detail['attempts']) > 1;
-  const isUneventful = detail['calledAtMs'] === undefined && detail['fallbackReason'] === undefined;
-  return kind === 'delivered' && detail['reason'] === 'repeat interval elapsed' && isUneventful;
+export function isRoutine({ kind, detail }: TimelineEvent): boolean {
+  if (detail === undefined) return false;
+  if (kind === 'received') return detail.change === 'changed';
+  if (kind === 'verdict') return detail.verdict !== undefined;
+  if (kind === 'attempt') return Number(detail.attempts) > 1;
+  if (kind !== 'delivered') return false;
+  const isUneventful = detail.calledAtMs === undefined && detail.fallbackReason === undefined;
+  return detail.reason === 'repeat interval elapsed' && isUneventful;
 }
 
 /** Adds the hosts or pods to events about alerts, whose messages have only names. */
@@ -25,10 +27,7 @@ export class EventTargets {
 
   constructor(private readonly events: TimelinePage['events']) {
     this.missing = new Set(events.flatMap(listNamedAlerts));
-    for (const { kind, detail = {} } of events) {
-      if (kind !== 'received') continue;
-      for (const alert of (detail as Partial<ReceivedDetail>).alerts ?? []) this.addAlert(alert);
-    }
+    for (const alert of events.flatMap(listEndedAlerts)) this.addAlert(alert);
   }
 
   addAlert(alert: DescribedAlert & { readonly fingerprint: string }): void {

@@ -83,15 +83,12 @@ describe('foldRepeated', () => {
 });
 
 describe('localizeMessage', () => {
-  it('converts the times of an escalation, even across midnight', () => {
-    const event = { at: '2026-01-05T23:55:00.000Z', message: 'alice was paged at 23:55. Next: bob at 00:05 (UTC)' };
-    expect(localizeMessage(event, (ms) => new Date(ms).toISOString().slice(8, 16))).toBe(
-      'alice was paged at 05T23:55. Next: bob at 06T00:05',
-    );
+  const event = { at: '2026-01-05T23:55:00.000Z', kind: 'verdict', message: 'ann was paged at 23:55 (UTC)' } as const;
+
+  it('formats the times of an escalation', () => {
+    const detail = { progress: ['ann was paged at ', { atMs: 7 }] };
+    expect(localizeMessage({ ...event, detail }, (ms) => `<${ms}>`)).toBe('ann was paged at <7>');
   });
 
-  it('converts the time since which a page has been waiting', () => {
-    const event = { at: '2026-01-05T23:55:00.000Z', message: "alice's page has been waiting since 23:55 (UTC)" };
-    expect(localizeMessage(event, () => '18:55')).toBe("alice's page has been waiting since 18:55");
-  });
+  it('shows the message of an event without times', () => expect(localizeMessage(event, String)).toBe(event.message));
 });

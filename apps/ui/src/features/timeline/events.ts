@@ -1,6 +1,5 @@
-import { getEventTimeMs, type TimelinePage } from '@tocsin/api/timeline';
+import { getEventTimeMs, type TimelineEvent, type TimelinePage } from '@tocsin/api/timeline';
 import { descending } from '@tocsin/common/order';
-import { DAY_MS } from '@tocsin/common/time/units';
 import { toIsoTime } from '../../time/format-time';
 
 /** How many new events the first page can accumulate before its oldest ones are dropped. */
@@ -25,17 +24,10 @@ export function sortByEventTime(events: TimelinePage['events']): TimelinePage['e
   return dated.sort(descending(({ at }) => Date.parse(at)));
 }
 
-/**
- * Returns an event's message with its times of day in the user's time zone. The notifier writes those of an escalation
- * in UTC, and ends such a message with `(UTC)`. Each is taken to be within twelve hours of the event.
- */
-export function localizeMessage(event: { at: string; message: string }, formatTime: (ms: number) => string): string {
-  const { at, message } = event;
-  if (!message.endsWith(' (UTC)')) return message;
-  return message.slice(0, -' (UTC)'.length).replace(/(?<= at | since )\d\d:\d\d/g, (time) => {
-    const sameDayMs = Date.parse(`${at.slice(0, 10)}T${time}Z`);
-    return formatTime(sameDayMs + DAY_MS * Math.round((Date.parse(at) - sameDayMs) / DAY_MS));
-  });
+/** Returns an event's message, with the times of an escalation in the user's time zone. */
+export function localizeMessage({ kind, message, detail }: TimelineEvent, formatTime: (ms: number) => string): string {
+  if (kind !== 'verdict' || detail?.progress === undefined) return message;
+  return detail.progress.map((part) => (typeof part === 'string' ? part : formatTime(part.atMs))).join('');
 }
 
 /** Consecutive events with the same message. */

@@ -20,18 +20,18 @@ export function Timeline({ query, limit }: { query: TimelineQuery; limit?: numbe
   return (
     <>
       <ol className={classes.events}>
-        {foldRepeated(events).map(({ latest: { id, at, kind, message, detail = {} }, count, since }) => (
-          <li key={id} data-kind={kind}>
-            <ClockTime at={at} seconds />
+        {foldRepeated(events).map(({ latest, count, since }) => (
+          <li key={latest.id} data-kind={latest.kind}>
+            <ClockTime at={latest.at} seconds />
             <span>
-              <LinkedText>{localizeMessage({ at, message }, (ms) => formatClockTime(ms, ms, zone))}</LinkedText>
+              <LinkedText>{localizeMessage(latest, (ms) => formatClockTime(ms, ms, zone))}</LinkedText>
               {count > 1 && (
                 <span className="dimmed">
                   {' '}
                   ({count} times since <ClockTime at={since} seconds />)
                 </span>
               )}
-              <MessageId id={getMessageId({ detail })} />
+              <MessageId id={getMessageId(latest)} />
             </span>
           </li>
         ))}

@@ -7,12 +7,13 @@ const MINUTE_MS = 60_000;
 /** In minutes after the epoch. */
 const timeText = (minute: number): string => new Date(minute * MINUTE_MS).toISOString();
 
-const event = (minute: number, kind: TimelineEvent['kind'], more: Partial<TimelineEvent> = {}): TimelineEvent => ({
-  at: timeText(minute),
-  kind,
-  message: '',
-  ...more,
-});
+const event = (minute: number, kind: TimelineEvent['kind'], more: object = {}): TimelineEvent =>
+  ({
+    at: timeText(minute),
+    kind,
+    message: '',
+    ...more,
+  }) as TimelineEvent;
 const sending = (minute: number, kind: TimelineEvent['kind'], integration: string, sequence: number, more = {}) =>
   event(minute, kind, { group: 'g', integration, detail: { sequence, ...more } });
 const suppression = (minute: number, ...suppressedBy: string[]) =>

@@ -1,13 +1,12 @@
 import type { Explanation } from '@tocsin/api/explanation';
 import type { Silence } from '@tocsin/api/silences';
 import {
-  type AcknowledgementDetail,
-  toIntegrationName,
+  getDeliveryDetail,
   isFailedNotification,
   type SilenceDetail,
-  type SuppressionDetail,
   type SuppressionKind,
   type TimelineEvent,
+  toIntegrationName,
 } from '@tocsin/api/timeline';
 import { appendTo, unique } from '@tocsin/common/collections';
 import { ascending } from '@tocsin/common/order';
@@ -149,9 +148,9 @@ function acknowledgedSpans({ events, earlier, endsAtMs, nowMs }: AlertHistory): 
   const spans: Period[] = [];
   // The time of the following acknowledgement event, by group ID. The loop goes from newest to oldest.
   const nextMs = new Map<string, number>();
-  for (const { at, kind, group = '', detail = {} } of events) {
+  for (const { at, kind, group = '', detail } of events) {
     if (kind !== 'acknowledgement') continue;
-    const { action, untilMs = Infinity } = detail as unknown as AcknowledgementDetail;
+    const { action, untilMs = Infinity } = detail ?? {};
     const startMs = Date.parse(at);
     const endsMs = [nextMs.get(group) ?? Infinity, untilMs, ...alertEnds.filter((endMs) => endMs >= startMs)];
     if (action === 'acknowledged') spans.push({ startMs, endMs: Math.min(...endsMs) });
@@ -166,9 +165,9 @@ function suppressedSpans(history: AlertHistory, kinds: readonly SuppressionKind[
   const spans: Period[] = [];
   // The start of each suppression that hasn't ended yet, by group ID.
   const open = new Map<string, number>();
-  for (const { at, kind, group = '', detail = {} } of events.toReversed()) {
+  for (const { at, kind, group = '', detail } of events.toReversed()) {
     const startMs = open.get(group);
-    const { suppressedBy } = (kind === 'verdict' ? detail : {}) as Partial<SuppressionDetail>;
+    const suppressedBy = kind === 'verdict' ? detail?.suppressedBy : undefined;
     const isSuppressed = suppressedBy?.some((by) => kinds.includes(by));
     // A delivered notification proves that the suppression is over, even if no event recorded its end.
     const isEnd = isSuppressed === false || kind === 'delivered';
@@ -213,10 +212,10 @@ function pastNotifications(events: readonly TimelineEvent[]): Map<string, ChartN
   const seen = new Set<string>();
   const byIntegration = new Map<string, ChartNotification[]>();
   for (const event of events) {
-    const { at, kind, integration, detail } = event;
+    const { at, kind, integration } = event;
     const isOutcome = kind === 'delivered' || kind === 'attempt' || isFailedNotification(event);
     if (integration === undefined || !isOutcome) continue;
-    const notification = `${integration} ${String(detail?.['sequence'])}`;
+    const notification = `${integration} ${getDeliveryDetail(event).sequence}`;
     if (seen.has(notification)) continue;
     seen.add(notification);
     appendTo(byIntegration, integration, { atMs: Date.parse(at), outcome: kind === 'delivered' ? 'sent' : 'failed' });

@@ -26,7 +26,7 @@ export function listFiringPeriods(events: readonly ReceivedEvent[]): FiringPerio
   let ended: FiringPeriod | null = null;
   for (const event of events) {
     const { change, alerts: [alert] = [] } = event.detail;
-    const atMs = getEventTimeMs(event);
+    const atMs = getEventTimeMs({ ...event, kind: 'received' });
     if (change === 'started') {
       periods.push({ startMs: ended?.startMs ?? atMs, endMs: ended?.endMs ?? null });
       ended = null;

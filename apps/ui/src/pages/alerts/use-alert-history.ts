@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query';
 import type { Alert } from '@tocsin/api/live-events';
-import { type EndedAlert, isInferredEnd, type ReceivedDetail, type TimelinePage } from '@tocsin/api/timeline';
+import { type EndedAlert, isInferredEnd, listEndedAlerts, type TimelinePage } from '@tocsin/api/timeline';
 import { request } from '../../api/request';
 import { useExplanation } from '../../features/explain/explain-alert';
 import { getNoDataReason } from '../../live/alert-properties';
@@ -20,10 +20,8 @@ export interface ShownAlert {
  */
 export function useEndedAlert(fingerprint: string, isResolved = true): EndedAlert | null | undefined {
   const endIn = (pages: readonly TimelinePage[]): EndedAlert | null => {
-    const details = pages.flatMap(({ events }) =>
-      events.map(({ detail }) => detail as Partial<ReceivedDetail> | undefined),
-    );
-    return details.flatMap((detail) => detail?.alerts ?? []).find((alert) => alert.fingerprint === fingerprint) ?? null;
+    const alerts = pages.flatMap(({ events }) => events.flatMap(listEndedAlerts));
+    return alerts.find((alert) => alert.fingerprint === fingerprint) ?? null;
   };
   const { data } = useNewestEvents([{ kind: 'received', fingerprint }], 20, {
     isEnabled: isResolved,

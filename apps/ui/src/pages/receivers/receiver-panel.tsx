@@ -6,8 +6,13 @@ import {
   type IntegrationTest,
   type ReceiverTest,
 } from '@tocsin/api/receivers';
-import { extractError, isFailedNotification, isTestNotification, type TimelineEvent } from '@tocsin/api/timeline';
-import type { TextMap } from '@tocsin/go/maps';
+import {
+  getDeliveryDetail,
+  getFailureReason,
+  isFailedNotification,
+  isTestNotification,
+  type TimelineEvent,
+} from '@tocsin/api/timeline';
 import { useAccess } from '../../access/use-access';
 import { request } from '../../api/request';
 import { formatAddress } from '../../browser/address';
@@ -206,15 +211,15 @@ function RecentNotifications({ name }: { name: string }) {
 
 /** Renders a notification that was delivered or failed. `name` is the receiver whose panel is open. */
 function NotificationRow({ event, name }: { event: TimelineEvent; name: string }) {
-  const { at, kind, receiver = name, integration = '', message, detail } = event;
-  const { alertname, ...others } = (detail?.['groupLabels'] ?? {}) as TextMap;
+  const { at, kind, receiver = name, integration = '' } = event;
+  const { alertname, ...others } = getDeliveryDetail(event).groupLabels ?? {};
   const subject = isTestNotification(event) ? 'Test' : (alertname ?? Object.values(others).join(', '));
   const method = formatIntegration(integration);
   const way = receiver === name ? method : `${receiver} by ${method}`;
   const isDelivered = kind === 'delivered';
   return (
     <Row>
-      <Item title={subject || 'All alerts'} detail={isDelivered ? way : `${way} failed: ${extractError(message)}`} />
+      <Item title={subject || 'All alerts'} detail={isDelivered ? way : `${way} failed: ${getFailureReason(event)}`} />
       <Cell>
         <StatusText tone={isDelivered ? 'good' : 'critical'}>
           <ClockTime at={at} />

@@ -3,12 +3,14 @@ import { describeAuditEntry } from './audit-entry';
 
 describe('describeAuditEntry', () => {
   it.each([
-    ['alice', 'acknowledged DiskFull', 'alice'],
-    ['', 'acknowledged DiskFull', 'Anonymous'],
-    ['', 'as ann, acknowledged DiskFull', 'ann (unverified)'],
-    ['', 'as Doe, Jane, acknowledged DiskFull', 'Doe, Jane (unverified)'],
-    ['ci', 'as ann, acknowledged DiskFull', 'ci, as ann'],
-  ])('credits the login "%s" with the summary "%s" to %s', (login, summary, who) =>
-    expect(describeAuditEntry({ login, summary })).toEqual({ who, what: 'acknowledged DiskFull' }),
-  );
+    ['alice', '', 'alice'],
+    ['', '', 'Anonymous'],
+    ['', 'ann', 'ann (unverified)'],
+    ['', 'Doe, Jane', 'Doe, Jane (unverified)'],
+    ['ci', 'ann', 'ci, as ann'],
+  ])('credits the login "%s" with the name "%s" to %s', (login, name, who) => {
+    const change = 'acknowledged DiskFull';
+    const entry = name === '' ? { summary: change } : { summary: 'any wording', given: { name, change } };
+    expect(describeAuditEntry({ login, ...entry })).toEqual({ who, what: change });
+  });
 });

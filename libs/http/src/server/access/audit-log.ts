@@ -13,6 +13,13 @@ export interface AuditedChange {
   readonly id?: string;
   /** Describes the change in the past tense, such as `dismissed a failed notification`. It must not contain secrets. */
   readonly summary: string;
+  /** The name that the request gave, if it isn't the login. No one has verified it. */
+  readonly givenName?: string;
+}
+
+/** Returns the summary of a change, with the given name if there is one. */
+export function describeChange({ summary, givenName }: AuditedChange): string {
+  return givenName === undefined ? summary : `as ${givenName}, ${summary}`;
 }
 
 /** Records who changed what. Every module can inject it without an import. */
@@ -55,6 +62,7 @@ export function shortenAuditText(text: string, maxLength: number): string {
 }
 
 /** Writes the log line of a change. */
-export function logChange(log: Log, { login, via }: Actor, { action, id, summary }: AuditedChange): void {
-  log.info('Audit', { login, via, action, ...(id !== undefined && { id }), summary });
+export function logChange(log: Log, { login, via }: Actor, change: AuditedChange): void {
+  const { action, id } = change;
+  log.info('Audit', { login, via, action, ...(id !== undefined && { id }), summary: describeChange(change) });
 }

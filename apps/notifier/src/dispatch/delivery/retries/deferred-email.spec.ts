@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { getFailureReason } from '@tocsin/api/timeline';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { DeliveryLimits } from '../../../receivers/delivery';
 import type { Notification } from '../../../receivers/integration';
@@ -39,8 +40,7 @@ afterEach(() => fixture.stop());
 
 const pass = (ms: number) => fixture.clock.advance(ms);
 const listReasons = (name: keyof typeof inboxes) => inboxes[name].map(({ reason }) => reason);
-const listWarnings = () =>
-  fixture.events.filter(({ kind }) => kind === 'warning').map(({ detail }) => detail?.['error']);
+const listWarnings = () => fixture.events.filter(({ kind }) => kind === 'warning').map(getFailureReason);
 
 async function loadRecord() {
   const groupId = fixture.events.find(({ kind }) => kind === 'delivered')?.group ?? '';

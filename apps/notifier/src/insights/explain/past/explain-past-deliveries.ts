@@ -1,9 +1,4 @@
-import {
-  type AcknowledgementDetail,
-  describeIntegration,
-  getFailureReason,
-  isFailedNotification,
-} from '@tocsin/api/timeline';
+import { describeIntegration, getDeliveryDetail, getFailureReason, isFailedNotification } from '@tocsin/api/timeline';
 import { appendTo, unique } from '@tocsin/common/collections';
 import { quote } from '@tocsin/go/text/quote';
 import { getFiringSinceMs } from '@tocsin/labels/alert';
@@ -81,7 +76,7 @@ function explainIntegration(group: PastGroup, key: string): DeliveryExplanation 
     return asFailing`Not delivered: an attempt failed at ${at}${{ error }}.`;
   }
   const missed = describeMissedRecipients(own, last);
-  const resolved = (last.detail?.['resolved'] ?? []) as readonly string[];
+  const resolved = getDeliveryDetail(last).resolved ?? [];
   if (resolved.includes(group.alert.fingerprint)) {
     return asNotified`Resolved notification sent at ${at}.${missed}`;
   }
@@ -94,9 +89,9 @@ function explainIntegration(group: PastGroup, key: string): DeliveryExplanation 
 
 /** Returns a sentence about the addresses that a delivered email missed, or '' if it missed none. */
 function describeMissedRecipients(events: PastGroup['events'], delivered: PastGroup['events'][number]): string {
-  const sequence = delivered.detail?.['sequence'];
-  const warnings = events.filter(({ kind, detail }) => kind === 'warning' && detail?.['sequence'] === sequence);
-  const addresses = warnings.map(({ detail }) => detail?.['addresses']).join(', ');
+  const sequence = getDeliveryDetail(delivered).sequence;
+  const warnings = events.filter(({ kind, detail }) => kind === 'warning' && detail?.sequence === sequence);
+  const addresses = warnings.map((event) => getDeliveryDetail(event).addresses).join(', ');
   return addresses === '' ? '' : ` The mail server did not accept ${addresses}.`;
 }
 
@@ -127,11 +122,11 @@ function describeBlocker({ explanation, events, trace }: PastGroup): Sentence | 
   const computed = trace && describeSuppressions(explanation, trace);
   if (computed !== null) return computed;
   // Suppression is recorded only at a flush, so the record is the second choice for an alert that was still firing.
-  const suppression = events.find(({ detail }) => detail?.['suppressedBy'] !== undefined);
+  const suppression = events.find(({ kind, detail }) => kind === 'verdict' && detail?.suppressedBy !== undefined);
   const recorded = suppression && (trace === null || !explanation.isFiring) ? readSuppressionText(suppression) : null;
   if (recorded !== null) return [recorded];
-  const event = events.find(({ kind }) => kind === 'acknowledgement');
-  const { action, by = '', note = '', untilMs = Infinity } = (event?.detail ?? {}) as Partial<AcknowledgementDetail>;
+  const event = events.find((one) => one.kind === 'acknowledgement');
+  const { action, by = '', note = '', untilMs = Infinity } = event?.detail ?? {};
   if (event === undefined || action !== 'acknowledged' || untilMs <= explanation.nowMs) return null;
   return sentence`acknowledged by ${by} at ${{ atMs: event.atMs }}${note === '' ? '' : `: ${quote(note)}`}`;
 }

@@ -21,7 +21,7 @@ export function* listAlertsAt(
   const noDataByFingerprint = new Map<string, string | undefined>();
   for (const { kind, atMs: eventMs, detail, fingerprints = [] } of events.toReversed()) {
     if (kind !== 'received') continue;
-    const { change, because, reason, alerts = [] } = detail as unknown as ReceivedDetail;
+    const { change, because, reason, alerts = [] } = detail ?? {};
     if (change === 'resolved') candidates.push(...alerts.map((alert) => fromEndedAlert(alert, because)));
     for (const fingerprint of fingerprints) {
       if (change === 'started') appendTo(arrivalsByFingerprint, fingerprint, eventMs);
@@ -83,8 +83,8 @@ export function listSilencesAt(
   const earlierById = new Map<string, SilenceDetail & { atMs: number }>();
   const createdLater = new Set<string>();
   for (const event of events.toReversed()) {
-    if (event.kind !== 'silence') continue;
-    const detail = event.detail as unknown as SilenceDetail;
+    if (event.kind !== 'silence' || event.detail === undefined) continue;
+    const { detail } = event;
     if (event.atMs <= atMs) earlierById.set(detail.id, { ...detail, atMs: event.atMs });
     else if (detail.action === 'created' || detail.action === 'replaced') createdLater.add(detail.id);
   }

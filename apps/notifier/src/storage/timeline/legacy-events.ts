@@ -1,0 +1,38 @@
+// Up to 0.6.0, some facts were stored only in an event's message. This is the only code that may parse a message, and
+// its patterns are the wording of 0.6.0, whatever Tocsin writes today.
+import type { DeliveryDetail, VerdictDetail } from '@tocsin/api/timeline';
+import type { TimelineEvent } from './timeline-event';
+
+const DOWNTIME = /; none was running since (\S+)$/;
+const ERROR = /^.*? failed(?: \([^)]*\))?: (.*)$/s;
+const SILENCE = /^silenced by ([\da-f-]{36}) \((.*?)(?:: (.*))?\)$/s;
+const FURTHER_SILENCE = /[\da-f-]{36}/;
+
+/** Returns the event with the facts that an older version has left out of its `detail`. */
+export function addLegacyFacts(event: TimelineEvent): TimelineEvent {
+  const { kind, message } = event;
+  if (kind === 'verdict' && event.detail?.cause === undefined) return addFacts(event, parseVerdict(message));
+  if ((kind === 'attempt' || kind === 'failed') && event.detail?.error === undefined) {
+    return addFacts(event, parseFailure(message));
+  }
+  if (kind === 'delivered' && message.startsWith('would have')) return addFacts(event, { isShadow: true });
+  const since = kind === 'system' && event.detail?.notifier === 'started' ? DOWNTIME.exec(message)?.[1] : undefined;
+  return since === undefined ? event : addFacts(event, { downSinceMs: Date.parse(since) });
+}
+
+function addFacts<Event extends TimelineEvent>(event: Event, facts: Event['detail']): Event {
+  return facts === undefined ? event : { ...event, detail: { ...event.detail, ...facts } };
+}
+
+function parseFailure(message: string): DeliveryDetail | undefined {
+  const error = ERROR.exec(message)?.[1];
+  return error === undefined ? undefined : { error };
+}
+
+/** Several silences get no facts, because their comments can't be told apart with certainty. */
+function parseVerdict(message: string): VerdictDetail | undefined {
+  if (message.endsWith('; no escalation steps are left (UTC)')) return { hasNoStepsLeft: true };
+  const [, id, createdBy = '', comment = ''] = SILENCE.exec(message) ?? [];
+  if (id === undefined || FURTHER_SILENCE.test(createdBy + comment)) return undefined;
+  return { cause: { kind: 'silence', silences: [{ id, createdBy, comment }] } };
+}
