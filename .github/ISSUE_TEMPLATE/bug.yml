@@ -23,6 +23,7 @@ body:
     id: logs
     attributes:
       label: Log
+      description: Include each line that has a `stack` field in full.
       render: text
   - type: input
     id: version

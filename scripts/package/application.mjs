@@ -26,7 +26,7 @@ import { buildSbom } from './sbom.mjs';
 export const ARCHITECTURES = ['x64', 'arm64'];
 
 /**
- * Packages that the build does not bundle (scripts/build.mjs, scripts/lib/workers.mjs), or that are found by their
+ * Packages that the build does not bundle (scripts/lib/bundle-options.mjs, scripts/lib/workers.mjs), or that are found by their
  * path.
  */
 const RUNTIME_PACKAGES = [
@@ -96,13 +96,12 @@ async function fillCompileCache(directory) {
 }
 
 /**
- * Copies the built program, the examples, the licenses, and the SBOM. It omits source maps and the version-specific
- * code cache.
+ * Copies the built program, the examples, the licenses, and the SBOM. It omits the version-specific code cache.
  */
 export function copyProgram(directory) {
   cpSync(`${root}dist`, `${directory}/dist`, {
     recursive: true,
-    filter: (path) => !/\.map$|\/dist\/cache$/.test(path),
+    filter: (path) => !path.endsWith('/dist/cache'),
   });
   cpSync(`${root}examples`, `${directory}/examples`, { recursive: true });
   for (const name of ['rules.yml', 'rules_test.yml']) linkToWebsite(`${directory}/examples/monitoring/${name}`);

@@ -4,6 +4,9 @@ import { runTocsin } from './run';
 /** The conventional exit code for a closed pipe: 128 plus the number of SIGPIPE. */
 const PIPE_CLOSED = 141;
 
+// The default of ten frames often ends inside a library, before the code that has the bug.
+Error.stackTraceLimit = 25;
+
 // Ignore write errors, so that a server keeps running if the disk is full or the reader of its log has exited.
 for (const output of [process.stdout, process.stderr]) output.on('error', () => undefined);
 

@@ -1,6 +1,7 @@
 import { describeFileError } from '@tocsin/common/errors/input-errors';
 import { machineClock } from '@tocsin/common/time/clock';
 import { readTextFile } from '@tocsin/config/text-file.loader';
+import type { TextResult } from '@tocsin/go/failure';
 import {
   amtoolSample,
   openTemplates,
@@ -34,7 +35,7 @@ export const renderTemplate: RunCommand = async (flags, _args, console) => {
       : await loadConfigTemplates(configFile, language, flags);
   const form = flags.choice<'text' | 'html'>('template.type');
   const data = await loadTemplateData(flags, globs.length > 0 && chosen.language === 'go');
-  const rendered = chosen.templates[chosen.language].once(data)[form](flags.text('template.text'));
+  const rendered: TextResult = chosen.templates[chosen.language].once(data)[form](flags.text('template.text'));
   console.out(requireOk(rendered).text);
   return 0;
 };

@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { getOrAdd, sumBy } from '@tocsin/common/collections';
 import { Log, createFailureLog, type FailureLog } from '@tocsin/common/log/log';
+import { formatStack } from '@tocsin/common/log/stack';
 import { EvaluatorMetrics, toGroupLabel } from '../rules/metrics/evaluator.metrics';
 import { toLogFields, type Rule, type RuleGroup } from '../rules/rule-group';
 import type { LatestEvaluation } from '../state/group-states.service';
@@ -78,6 +79,13 @@ export class EvaluationReportService {
 
   saveFailed(group: RuleGroup, error: unknown): void {
     this.getFailureLog(this.saveFailures, group).failed('Rule states could not be saved', error, toLogFields(group));
+  }
+
+  /** Logs an exception from writing a rule's series. A writer returns its expected failures, so this is a bug. */
+  writeThrew(group: RuleGroup, ruleId: string, error: unknown): void {
+    const rule = group.rules.find(({ id }) => id === ruleId)?.name;
+    const fields = { ...toLogFields(group), rule, err: error, stack: formatStack(error) };
+    this.log.error('Unexpected error while writing the series of a rule', fields);
   }
 
   /** Removes a group from memory. */

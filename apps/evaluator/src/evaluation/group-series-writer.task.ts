@@ -5,6 +5,7 @@ import { formatLabelSet } from '@tocsin/labels/label-set';
 import type { SampleValue } from '@tocsin/remote-write/write-request';
 import type { RuleSeries, SeriesWriter } from '../recording/series-writer';
 import type { GroupEvaluation } from './evaluation';
+import type { EvaluationReportService } from './evaluation-report.service';
 import type { SeriesUse } from './rule-order';
 
 /** How long to buffer a rule's series, so that they can be written in one request with those of the next rules. */
@@ -28,6 +29,7 @@ export class GroupSeriesWriter {
     private readonly writer: SeriesWriter,
     private readonly evaluation: Pick<GroupEvaluation, 'group' | 'signal'>,
     private readonly clock: Clock,
+    private readonly report: Pick<EvaluationReportService, 'writeThrew'>,
   ) {}
 
   /** Adds an error to `problems` if any of the rule's samples were rejected since its last evaluation. */
@@ -87,7 +89,10 @@ export class GroupSeriesWriter {
       // An unexpected error must not keep alerts from being sent. Retry rule by rule to find which rule causes it.
       const [first, ...others] = rules;
       if (others.length > 0) for (const rule of rules) await this.write([rule], mode);
-      else if (first !== undefined) this.problems.set(first.ruleId, `unexpected failure: ${describeError(error)}`);
+      else if (first !== undefined) {
+        this.report.writeThrew(group, first.ruleId, error);
+        this.problems.set(first.ruleId, `unexpected failure: ${describeError(error)}`);
+      }
     }
   }
 }

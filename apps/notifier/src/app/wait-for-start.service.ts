@@ -1,4 +1,4 @@
-import { describeError, type Log } from '@tocsin/common/log/log';
+import type { Log } from '@tocsin/common/log/log';
 import { type Clock, resultWithin } from '@tocsin/common/time/clock';
 
 const CHECK_INTERVAL_MS = 100;
@@ -25,5 +25,5 @@ export async function waitUnlessRedisIsDown(
     failedChecks = isRedisDown() ? failedChecks + 1 : 0;
   }
   log.error('Redis unavailable: waiting for it', { graceMs: redisOutageGraceMs });
-  started.catch((error: unknown) => log.error('Notifier could not be started', { err: describeError(error) }));
+  started.catch((error: unknown) => log.error('Notifier could not be started', { err: error }));
 }

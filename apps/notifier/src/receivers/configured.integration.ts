@@ -1,15 +1,16 @@
 import { hash } from 'node:crypto';
 import { indexBy } from '@tocsin/common/collections';
+import { isBug } from '@tocsin/common/log/stack';
 import { Secret } from '@tocsin/config/secret';
 import { excerpt } from '@tocsin/http/client/http-result';
 import { redact } from '@tocsin/http/client/redact';
 import { type MessageConfig, usesMessage } from './default-message';
 import type { DeliveryOutcome } from './delivery';
-import type { Integration, Notification, OnRequest, OnResponse } from './integration';
+import { type Integration, type Notification, type OnRequest, type OnResponse, toLoggedGroupKey } from './integration';
 import { describeIntegration, type IntegrationConfig, type SenderCode, settings } from './integration-kinds';
 import { wantsAcknowledgements } from './integrations/webhook/webhook.schema';
 import { HttpSender } from './sending/http.sender';
-import { listActionTokens } from './sending/redact-request';
+import { listActionTokens, redactBug } from './sending/redact-request';
 import { type Attempt, type IntegrationContext, NotSent, rejected } from './sending/sender';
 import type { KindTraits } from './settings/integration-settings.schema';
 import { buildAcknowledgedMessage, type FallbackMessage, buildNoDataMessage } from './templates/fallback-message';
@@ -50,15 +51,27 @@ export function buildIntegration(
     const unknownAs = traits.isForPrograms ? 'resolved' : 'unknown';
     const facts = new NotificationFacts(notification, receiver, context.externalUrl(), unknownAs);
     let templateError: string | null = null;
+    const logIfBug = (error: unknown): void => {
+      if (!isBug(error)) return;
+      context.log?.error('Unexpected error in a notification', {
+        integration: described.key,
+        groupKey: toLoggedGroupKey(notification.groupKey),
+        err: redactBug(error, configured.config, notification),
+      });
+    };
     const render: Attempt['render'] = (make, renderedFacts = facts, builtIn = builtInMessage(traits, facts)) => {
       const rendered = renderMessage(renderedFacts, context.templates, make, builtIn, context.library);
+      logIfBug(rendered.bug);
       if (!rendered.ok) throw new NotSent(rejected(rendered.error));
       templateError ??= rendered.fallbackReason;
       return rendered.message;
     };
     const outcome = await sender
-      .send({ integrationKey: described.key, notification, facts, signal, render, onRequest, onResponse })
-      .catch((error: unknown) => (error instanceof NotSent ? error.outcome : Promise.reject(error)));
+      .send({ integrationKey: described.key, notification, facts, signal, render, logIfBug, onRequest, onResponse })
+      .catch((error: unknown) => {
+        if (error instanceof NotSent) return error.outcome;
+        throw redactBug(error, configured.config, notification);
+      });
     return withShortErrors(outcome, notification, templateError);
   }
 

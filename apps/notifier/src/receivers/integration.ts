@@ -1,4 +1,5 @@
 import type { WebhookRequest } from '@tocsin/api/receivers';
+import { truncateRunes } from '@tocsin/common/text';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { OnMuted } from '../routing/route';
 import type { DeliveryLimits, DeliveryOutcome } from './delivery';
@@ -161,3 +162,10 @@ export interface ActionUrls {
  * The tokens that a chat sends back when someone presses a button: the last segment of each URL, up to 64 characters.
  */
 export type ActionTokens = ActionUrls;
+
+const MAX_LOGGED_KEY_LENGTH = 2_000;
+
+/** Shortens a group key for the log, because it can contain all labels of an alert. */
+export function toLoggedGroupKey(groupKey: string): string {
+  return truncateRunes(groupKey, MAX_LOGGED_KEY_LENGTH);
+}

@@ -1,4 +1,5 @@
 import { createFailureLog, type Log } from '../log/log';
+import { formatStack } from '../log/stack';
 import { callListeners } from './isolate';
 
 /** The log message for an unhandled error. */
@@ -24,7 +25,7 @@ export class UnhandledErrors {
   /** Counts the error, and logs it with its stack unless it repeats the previous one. */
   record(error: unknown): void {
     this.recorded++;
-    this.failure.failed(UNHANDLED_ERROR_MESSAGE, error, { stack: error instanceof Error ? error.stack : undefined });
+    this.failure.failed(UNHANDLED_ERROR_MESSAGE, error, { stack: formatStack(error) });
     if (this.recorded === 1) callListeners(this.listeners);
   }
 

@@ -1,6 +1,7 @@
-import { describe, expect, it, vi } from 'vitest';
-import { nullLog, createFailureLog, describeError } from './log';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { nullLog, createFailureLog, createLoggedAttempt, describeError } from './log';
 import { createLogger, type LoggerOptions } from './logger';
+import type { CallSite } from './stack';
 
 function lines(options: Partial<LoggerOptions>, use: (log: ReturnType<typeof createLogger>) => void): string[] {
   const written: string[] = [];
@@ -55,7 +56,7 @@ describe('createLogger', () => {
   });
 
   it('uses `sourceOf` for positions', () => {
-    const sourceOf = (file: string, line: string) => `${file.replace('.spec', '')} line ${line.length}`;
+    const sourceOf = ({ file, line }: CallSite) => `${file.replace('.spec', '')} line ${String(line).length}`;
     const [line] = lines({ sourceOf }, (log) => log.child({}).info('m'));
     expect(line).toMatch(/ source="log\.ts line [23]" /);
   });
@@ -63,6 +64,57 @@ describe('createLogger', () => {
   it('adds the fields of a child to every line', () => {
     const [line] = lines({}, (log) => log.child({ app: 'notifier' }).child({ part: 'x' }).info('m', { n: 1 }));
     expect(line).toContain(' msg=m app=notifier part=x n=1\n');
+  });
+});
+
+describe('an error in the log', () => {
+  const createBug = (message = 'x is undefined') => new TypeError(message);
+  const refused = Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' });
+
+  it.each([
+    ['a bug', createBug(), /stack="TypeError\\nat createBug \(/],
+    [
+      'a wrapped bug',
+      new Error('a', { cause: createBug() }),
+      /stack="Error\\nat .*caused by TypeError\\nat createBug /,
+    ],
+  ])('has a stack for %s', (_, err, stack) => {
+    expect(lines({}, (log) => log.error('m', { err }))[0]).toMatch(stack);
+    expect(lines({}, (log) => createFailureLog(log).failed('m', err))[0]).toMatch(stack);
+  });
+
+  it.each([refused, new TypeError('fetch failed', { cause: refused }), new SyntaxError('bad JSON'), 'text'])(
+    'has no stack for %s',
+    (err) => expect(lines({}, (log) => log.error('m', { err }))[0]).not.toContain('stack='),
+  );
+
+  it.each([createBug('bad\n    at s3cret'), { body: 's3cret' }])('is redacted: %j', (err) => {
+    const redact = (text: string) => text.replace('bad\n    at s3cret', '');
+    expect(lines({ redact }, (log) => log.error('m', { err }))[0]).not.toContain('s3cret');
+  });
+
+  it('appears for at most five subjects a minute, and then says how often it was left out', () => {
+    const now = vi.spyOn(Date, 'now').mockReturnValue(0);
+    onTestFinished(() => now.mockRestore());
+    const err = createBug();
+    const written = lines({}, (log) => {
+      for (const rule of 'aabcdefg') log.error('m', { rule, err });
+      log.error('m', { rule: 'other', err: createBug() });
+      now.mockReturnValue(60_000);
+      log.error('m', { rule: 'a', err });
+    });
+    const summaries = written.map((line) => line.match(/(?<=rule=|omitted=)\w+/g)?.join(' '));
+    expect(summaries).toEqual(['a', 'b 1', 'c', 'd', 'e', 'other', 'a 2']);
+  });
+
+  it('names the caller of a helper as its source', async () => {
+    const written: string[] = [];
+    const log = createLogger({ level: 'info', format: 'logfmt', write: (line) => written.push(line) });
+    const failure = createFailureLog(log);
+    failure.failed('Broken', refused);
+    failure.recovered('Works');
+    await createLoggedAttempt(log, 'Broken', 'Works')(() => Promise.reject(refused));
+    expect(written.map((line) => /source=([^:]+)/.exec(line)?.[1])).toEqual(Array(3).fill('log.spec.ts'));
   });
 });
 
@@ -100,6 +152,6 @@ describe('createFailureLog', () => {
     failure.recovered('Works');
     failure.failed('Broken', new Error('offline'));
     expect(error.mock.calls.map(([, { err }]) => err as string)).toEqual(['offline', 'full', 'offline', 'offline']);
-    expect(info.mock.calls).toEqual([['Works', undefined]]);
+    expect(info.mock.calls).toEqual([['Works', undefined, expect.anything()]]);
   });
 });

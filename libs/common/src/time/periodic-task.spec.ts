@@ -21,7 +21,11 @@ describe('PeriodicTask', () => {
     const { clock, log } = begin(round);
     expect(round).not.toHaveBeenCalled();
     await clock.advance(1_000);
-    expect(log.error).toHaveBeenCalledWith('broken', expect.anything());
+    expect(log.error).toHaveBeenCalledWith(
+      'broken',
+      { err: 'no' },
+      expect.objectContaining({ file: 'periodic-task.spec.ts' }),
+    );
     await clock.advance(2_000);
     expect(round).toHaveBeenCalledTimes(3);
     expect(log.info).toHaveBeenCalledTimes(1);

@@ -1,5 +1,6 @@
 import { reportUnhandled } from '../errors/isolate';
 import { createFailureLog, type Log, nullLog } from '../log/log';
+import { findCallSite } from '../log/stack';
 import type { Clock, Timer } from './clock';
 
 /** The messages to log when a task fails, and when it succeeds again. */
@@ -33,7 +34,7 @@ export class PeriodicTask {
   private readonly failure;
 
   constructor(private readonly options: PeriodicTaskOptions) {
-    this.failure = createFailureLog(options.report?.log ?? nullLog);
+    this.failure = createFailureLog(options.report?.log ?? nullLog, findCallSite(PeriodicTask));
   }
 
   /** Schedules the first round, which runs after one delay. */

@@ -19,7 +19,7 @@ export class ProgressCheck {
       this.latestMs = atMs;
       this.stalledRounds = 0;
     } else if (++this.stalledRounds > this.maxStalledRounds) {
-      throw new Error(`${this.loop} makes no progress at time ${atMs}`);
+      throw new RangeError(`${this.loop} makes no progress at time ${atMs}`);
     }
   }
 }

@@ -1,5 +1,6 @@
 import type { MessagePort, Worker } from 'node:worker_threads';
 import { describeError } from '../log/log';
+import { toStackField, UnexpectedError } from '../log/stack';
 
 /**
  * The methods that a thread serves, by name. Inputs and results are plain data. `signal` aborts if the caller cancels.
@@ -25,7 +26,8 @@ type Message = { readonly call: number } & (
   | { readonly kind: 'call'; readonly method: string; readonly value: unknown; readonly isCancelable: boolean }
   | { readonly kind: 'cancel' }
   | { readonly kind: 'done'; readonly value: unknown }
-  | { readonly kind: 'failed'; readonly reason: string }
+  /** Only a bug has a `stack`. */
+  | { readonly kind: 'failed'; readonly reason: string; readonly stack?: string }
 );
 
 /** Shared by all calls that can't be canceled, because creating an `AbortController` costs more than a typical call. */
@@ -96,7 +98,8 @@ export class Channel {
     const result = this.pending.get(message.call);
     this.pending.delete(message.call);
     if (message.kind === 'done') result?.resolve({ kind: 'done', value: message.value });
-    else result?.reject(new Error(message.reason));
+    else if (message.stack === undefined) result?.reject(new Error(message.reason));
+    else result?.reject(new UnexpectedError(message.reason, message.stack));
   }
 
   private async serve({ call, method, value, isCancelable }: Extract<Message, { kind: 'call' }>): Promise<void> {
@@ -107,7 +110,7 @@ export class Channel {
       if (run === undefined) throw new Error(`unknown method ${method}`);
       this.post({ kind: 'done', call, value: await run(value as never, canceling.signal) });
     } catch (error) {
-      this.post({ kind: 'failed', call, reason: describeError(error) });
+      this.post({ kind: 'failed', call, reason: describeError(error), ...toStackField(error) });
     } finally {
       this.cancelable.delete(call);
     }

@@ -12,12 +12,13 @@ export async function serveMethods<Data>(
 ): Promise<void> {
   if (parentPort === null) throw new Error('not in a worker thread');
   const channel = new Channel(parentPort);
-  const log = createLog((level, message, fields) => {
+  const log = createLog((level, message, fields, findSite) => {
     // The JSON round trip makes the fields cloneable and redacts secrets.
     void channel.call('log', {
       level,
       message,
       fields: JSON.parse(JSON.stringify(stringifyErrors(fields))) as LogFields,
+      site: findSite(),
     });
     // Send the log line immediately, because the thread may be about to exit.
     channel.flush();

@@ -98,7 +98,7 @@ describe('ServiceThread', () => {
   it('logs the lines of the thread', async () => {
     await open();
     await thread.call('log', 'hello');
-    expect(lines).toEqual([['Sample line', { source: 'sample-service', part: 'sample', text: 'hello', err: 'why' }]]);
+    expect(lines).toEqual([['Sample line', { part: 'sample', text: 'hello', err: 'why' }]]);
   });
 
   it('rejects if the thread cannot start', async () => {
@@ -113,7 +113,7 @@ describe('ServiceThread', () => {
     expect(await waiting).toEqual(unavailable);
     expect(await thread.call('double', 1)).toEqual(unavailable);
     expect(crashes).toBe(1);
-    const fields = { thread: 'sample-service', err: 'crashed', waitMs: 1000 };
+    const fields = { thread: 'sample-service', err: new Error('crashed'), waitMs: 1000 };
     expect(lines).toEqual([['Thread ended unexpectedly, starting it again', fields]]);
     await clock.advance(1000);
     expect(restarts).toBe(0);

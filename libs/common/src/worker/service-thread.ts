@@ -1,5 +1,5 @@
 import { callIsolated } from '../errors/isolate';
-import { type Log, describeError } from '../log/log';
+import type { Log } from '../log/log';
 import { type Backoff, getBackoffMs } from '../time/backoff';
 import { type Clock, resultWithin, type Timer } from '../time/clock';
 import type { CallResult, Calls, Methods } from './channel';
@@ -84,7 +84,7 @@ export class ServiceThread<Served extends Methods> {
     const waitMs = getBackoffMs(this.earlyCrashes, RESTART_BACKOFF);
     log.error('Thread ended unexpectedly, starting it again', {
       thread: name,
-      err: describeError(error),
+      err: error,
       waitMs,
     });
     this.restart = clock.setTimer(waitMs, () => {

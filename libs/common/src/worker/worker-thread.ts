@@ -1,6 +1,7 @@
 import { Worker, type WorkerOptions } from 'node:worker_threads';
 import pLimit from 'p-limit';
 import { type Log, type LogFields, type LogLevel, nullLog } from '../log/log';
+import type { CallSite } from '../log/stack';
 import { type Calls, Channel, type Tasks } from './channel';
 import { getWorkerUrl } from './worker-file';
 
@@ -112,8 +113,8 @@ export class Thread {
     this.channel = new Channel(this.worker, {
       started: () => started.resolve(true),
       ask: (asked: { name: string; args: never[] }) => this.handleCall(asked.name, asked.args),
-      log: ({ level, message, fields }: { level: LogLevel; message: string; fields: LogFields }) =>
-        log[level](message, { source: name, ...fields }),
+      log: (line: { level: LogLevel; message: string; fields: LogFields; site: CallSite }) =>
+        log[line.level](line.message, line.fields, line.site),
     });
     this.ended = new Promise((resolve) => {
       let cause: Error | null = null;

@@ -1,5 +1,4 @@
 import { Controller, ForbiddenException, Post, Res, ServiceUnavailableException } from '@nestjs/common';
-import { describeError } from '@tocsin/common/log/log';
 import { Caller, Requires } from '@tocsin/http/server/access/access.decorator';
 import { AuditLog } from '@tocsin/http/server/access/audit-log';
 import type { Identity } from '@tocsin/http/server/access/identity';
@@ -59,7 +58,7 @@ export class SnapshotController {
     const body = encodeSnapshot(header, this.readEntries(adminApi), (error) => {
       this.isRunning = false;
       if (error === null) log.info('Snapshot sent', { durationMs: backend.clock.nowMs() - header.createdAtMs });
-      else log.warn('Snapshot aborted; the backup has failed', { err: describeError(error) });
+      else log.warn('Snapshot aborted; the backup has failed', { err: error });
     });
     reply.raw.setTimeout(STALL_LIMIT_MS, () => body.destroy(new Error('the client has stopped reading')));
     void reply.status(200).headers({ 'Content-Type': 'application/gzip', 'Cache-Control': 'no-store' }).send(body);

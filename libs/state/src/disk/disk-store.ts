@@ -109,7 +109,7 @@ export class DiskStore extends MemoryStore {
         // Nothing can write to a read-only disk, so no lock is needed.
         if (!isReadOnlyError(error)) throw error;
         log.error('Cannot create files in the storage directory; check that the disk is writable and has free inodes', {
-          err: describeError(error),
+          err: error,
         });
         return null;
       });
@@ -169,9 +169,7 @@ export class DiskStore extends MemoryStore {
     // Try the remaining writes once more, even if the disk was full.
     const closed = this.writer.close(this.takeWaiting());
     this.next?.resolve(closed);
-    await closed.catch((error: unknown) =>
-      this.log.error('The last changes of the state are lost', { err: describeError(error) }),
-    );
+    await closed.catch((error: unknown) => this.log.error('The last changes of the state are lost', { err: error }));
     await this.lock?.release();
   }
 

@@ -1,4 +1,5 @@
-import { type Log, createLoggedAttempt, createFailureLog } from '@tocsin/common/log/log';
+import { type Log, type LogFields, createLoggedAttempt, createFailureLog } from '@tocsin/common/log/log';
+import { isBug } from '@tocsin/common/log/stack';
 import { type Backoff, getBackoffMs } from '@tocsin/common/time/backoff';
 import { type Clock, type Timer, getMsUntilNextSecond } from '@tocsin/common/time/clock';
 import { MAX_AHEAD_MS } from '@tocsin/common/time/set-back';
@@ -42,8 +43,12 @@ export interface DueRunnerOptions {
   readonly maxDelayMs?: () => number;
   /** Called with the number of queue members whose due time was corrected. */
   readonly onBroughtForward?: (count: number) => void;
+  /** Returns the log fields that say what a queue entry is about. By default, they are its partition and ID. */
+  readonly toLogFields?: (claim: Claim) => LogFields;
   readonly log: Log;
 }
+
+const WORK_FAILED = 'Due work failed and will be retried';
 
 /** The delay after a failed attempt to fetch work from the queue. */
 const RETRY_BACKOFF: Backoff = { firstMs: 100, maxMs: 2_000 };
@@ -64,7 +69,7 @@ export class DueRunner {
   private readonly active: ActiveLeases;
   private readonly handlers = new Set<Promise<void>>();
   private readonly claimFailure;
-  private readonly attempt;
+  private readonly workFailure;
   /** The number of consecutive failures to fetch work from the queue. */
   private failures = 0;
   /** Whether the last poll of the queue stopped because there was no capacity for more work. */
@@ -83,7 +88,7 @@ export class DueRunner {
     const { log } = options;
     this.active = new ActiveLeases(options);
     this.claimFailure = createFailureLog(log);
-    this.attempt = createLoggedAttempt(log, 'Due work failed and will be retried', 'Due work succeeds again');
+    this.workFailure = createFailureLog(log);
   }
 
   start(): void {
@@ -239,9 +244,22 @@ export class DueRunner {
   }
 
   private async handle(leases: readonly Lease[]): Promise<void> {
-    await this.attempt(() => this.options.handle(leases));
+    try {
+      await this.options.handle(leases);
+      this.workFailure.recovered('Due work succeeds again');
+    } catch (error) {
+      if (isBug(error)) this.reportBug(error, leases);
+      else this.workFailure.failed(WORK_FAILED, error);
+    }
     this.active.remove(leases);
     if (this.isFull) this.wake();
+  }
+
+  /** Logs a bug with its queue entry. If that isn't known yet, a later line names it, when it is retried alone. */
+  private reportBug(error: unknown, leases: readonly Lease[]): void {
+    const { log, toLogFields = ({ partition, id }) => ({ partition, id }) } = this.options;
+    const failed = leases.length === 1 ? leases[0] : leases.find((lease) => lease.isAbandoned);
+    log.error(WORK_FAILED, { ...(failed && toLogFields(failed)), err: error });
   }
 }
 
@@ -275,6 +293,7 @@ export class Lease implements LeasedClaim {
   readonly dueMs: number;
   /** Whether another claimer has taken over the work, or the claim was abandoned. */
   isLost = false;
+  isAbandoned = false;
   private safeUntilMs = 0;
 
   /** `requestedAtMs` is when the claim was requested, epoch ms. The lease is counted from then. */
@@ -298,6 +317,7 @@ export class Lease implements LeasedClaim {
   }
 
   abandon(): void {
+    this.isAbandoned = true;
     this.isLost = true;
   }
 

@@ -1,5 +1,5 @@
 import { AppError } from '@tocsin/common/errors/app-error';
-import { type Log, describeError } from '@tocsin/common/log/log';
+import type { Log } from '@tocsin/common/log/log';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import type { DiskStore } from '../disk/disk-store';
 import { FILES_REPLACED, getStateFilePath, hasState } from '../disk/state-file.store';
@@ -140,6 +140,6 @@ async function logServerWarnings(redis: RedisConnection, log: Log): Promise<void
   try {
     for (const warning of await checkRedisServer(redis)) log.warn('Redis may lose state', { warning });
   } catch (error) {
-    log.warn('Could not check the settings of Redis', { err: describeError(error) });
+    log.warn('Could not check the settings of Redis', { err: error });
   }
 }

@@ -1,4 +1,4 @@
-import { type Log, describeError } from '@tocsin/common/log/log';
+import type { Log } from '@tocsin/common/log/log';
 import { gauge } from '@tocsin/common/metrics/metric-definition';
 
 /** Maximum number of rows that are remembered, so that reading them again is not reported again. */
@@ -30,7 +30,7 @@ export class UnreadableRows {
     this.log.warn('Skipped unreadable rows of the state', {
       table,
       firstKey: key,
-      err: describeError(error),
+      err: error,
       ...fields,
     });
   }

@@ -67,7 +67,7 @@ export class ImportAlertmanagerService {
     } catch (error) {
       log.warn('Import from Alertmanager failed; retrying at the next start', {
         directory,
-        err: describeError(error),
+        err: error,
       });
     }
   }

@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { describeError, Log } from '@tocsin/common/log/log';
+import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { AlertStore } from '../../storage/alerts/alert-store';
@@ -39,7 +39,7 @@ export class ImportHoldService {
       this.log.info('Holding back alerts that began before the import, while Prometheus resends them', { until });
     } catch (error) {
       this.log.warn('Cannot hold back alerts after the import; notifications may be repeated', {
-        err: describeError(error),
+        err: error,
       });
     }
   }

@@ -64,19 +64,19 @@ export class ConfigReloadService implements Reloader {
 
   private async reloadOnce(): Promise<LoadResult> {
     const loaded = await this.prepare();
-    if (!loaded.ok) return this.failed(loaded.error);
+    if (!loaded.ok) return this.failed(loaded.error, loaded.cause);
     return this.runExclusively(() => this.replace(loaded));
   }
 
   /** Reads the files and builds their integrations, or returns why they can't be used. Never throws. */
-  private async prepare(): Promise<PreparedConfig | Failure> {
+  private async prepare(): Promise<PreparedConfig | (Failure & { readonly cause?: unknown })> {
     try {
       const loaded = await this.source.load();
       if (!loaded.ok) return loaded;
       const applyAccessFile = this.access.file?.prepareReload();
       return { ...loaded, applyAccessFile, integrations: await this.source.buildIntegrations(loaded.config) };
     } catch (error) {
-      return toFailure(describeError(error));
+      return { ...toFailure(describeError(error)), cause: error };
     }
   }
 
@@ -95,7 +95,7 @@ export class ConfigReloadService implements Reloader {
       }
     } catch (error) {
       void integrations.close();
-      return this.failed(`group timers could not be copied: ${describeError(error)}`);
+      return this.failed(`group timers could not be copied: ${describeError(error)}`, error);
     }
     loaded.applyAccessFile?.();
     void old.integrations.close();
@@ -113,8 +113,8 @@ export class ConfigReloadService implements Reloader {
     return loaded;
   }
 
-  private async failed(error: string): Promise<LoadResult> {
-    await this.report.reportFailure(error);
+  private async failed(error: string, cause: unknown): Promise<LoadResult> {
+    await this.report.reportFailure(error, cause);
     return { ok: false, error };
   }
 }

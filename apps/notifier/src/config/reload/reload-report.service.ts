@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import type { ConfigDetail } from '@tocsin/api/timeline';
 import { Log } from '@tocsin/common/log/log';
+import { toStackField } from '@tocsin/common/log/stack';
 import { Clock } from '@tocsin/common/time/clock';
 import { LastReload } from '@tocsin/config/last-reload.service';
 import { NotifierMetrics } from '../../dispatch/notifier.metrics';
@@ -28,10 +29,10 @@ export class ReloadReportService {
     this.record('configuration reloaded', { hash: config.hash });
   }
 
-  /** Resolves when the API also has the lines around the error. */
-  reportFailure(error: string): Promise<void> {
+  /** Resolves when the API also has the lines around the error. `cause` is the exception, if there was one. */
+  reportFailure(error: string, cause?: unknown): Promise<void> {
     this.metrics.configReloadFailed();
-    this.log.error('Loading configuration file failed', { err: error });
+    this.log.error('Loading configuration file failed', { err: error, ...toStackField(cause) });
     this.record(`configuration reload failed: ${error}`, {});
     return this.lastReload.recordFailure(error);
   }

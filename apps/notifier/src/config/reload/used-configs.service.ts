@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { describeError, Log } from '@tocsin/common/log/log';
+import { Log } from '@tocsin/common/log/log';
 import { ascending } from '@tocsin/common/order';
 import { EarlyFlushesService } from '../../dispatch/flush/early-flushes.service';
 import { GroupTimersService } from '../../dispatch/group-timers.service';
@@ -54,7 +54,7 @@ export class UsedConfigsService {
       this.hasStarted = true;
     } catch (error) {
       log.warn('Cannot read the previous configurations; receivers of changed routes may be notified again', {
-        err: describeError(error),
+        err: error,
       });
     }
   }
@@ -141,7 +141,7 @@ export class UsedConfigsService {
   private warn(error: unknown): void {
     this.log.warn(
       'Cannot read or store route IDs; receivers may be notified again after the next configuration change',
-      { err: describeError(error) },
+      { err: error },
     );
   }
 }

@@ -1,13 +1,12 @@
 import { Injectable } from '@nestjs/common';
 import { type DeliveryDetail, describeIntegration } from '@tocsin/api/timeline';
 import { Log } from '@tocsin/common/log/log';
-import { truncateRunes } from '@tocsin/common/text';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import type { ValueMap } from '@tocsin/go/maps';
 import { UNFINISHED_REASON } from '../../receivers/templates/fallback-message';
 import { type FailedOutcome, isShortRateLimit } from '../../receivers/delivery';
 import type { FailureReason } from '../../storage/notifications/failure-reason';
-import type { Integration } from '../../receivers/integration';
+import { type Integration, toLoggedGroupKey } from '../../receivers/integration';
 import {
   formatMissedAddresses,
   formatMissedErrors,
@@ -37,8 +36,6 @@ export interface Delivery<Listed extends AlertReference = AlertReference> {
   /** The ID of a webhook's message, once it has been sent. */
   readonly messageId?: string | undefined;
 }
-
-const MAX_LOGGED_KEY_LENGTH = 2_000;
 
 const REDIRECT_WARNING_INTERVAL_MS = 3_600_000;
 
@@ -260,7 +257,7 @@ function isNew(reasons: Map<string, string>, { key }: Pick<Integration, 'key'>, 
 function toLogFields({ integration, pending }: Delivery, attempts: number): ValueMap {
   return {
     integration: integration.key,
-    groupKey: truncateRunes(pending.group.groupKey, MAX_LOGGED_KEY_LENGTH),
+    groupKey: toLoggedGroupKey(pending.group.groupKey),
     attempts,
   };
 }

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import type { WebhookRequest } from '@tocsin/api/receivers';
 import { unique } from '@tocsin/common/collections';
 import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
-import { describeError, Log } from '@tocsin/common/log/log';
+import { Log } from '@tocsin/common/log/log';
 import { Clock, type Timer } from '@tocsin/common/time/clock';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import type { SentRequest } from '../../receivers/integration';
@@ -94,7 +94,7 @@ export class FailedRequestsService {
       // After a conflict with another notifier, the rows wait for the next write.
       if (writes.length > 0 && (await this.store.write(writes)) === 'conflict') return;
     } catch (error) {
-      this.log.warn('Cannot store the bodies of failed webhook requests', { err: describeError(error) });
+      this.log.warn('Cannot store the bodies of failed webhook requests', { err: error });
     }
     for (const [id, row] of addedById) if (this.unwrittenById.get(id) === row) this.unwrittenById.delete(id);
   }

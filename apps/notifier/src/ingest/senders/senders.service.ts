@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
-import { describeError, Log } from '@tocsin/common/log/log';
+import { Log } from '@tocsin/common/log/log';
 import { Clock, type Timer } from '@tocsin/common/time/clock';
 import { type Actor, AuditLog } from '@tocsin/http/server/access/audit-log';
 import type { Alert } from '@tocsin/labels/alert';
@@ -83,7 +83,7 @@ export class SendersService {
       if (this.isStopped) return;
       // The notifier reports unavailable storage elsewhere, and the sender's next request makes up for the loss.
       await this.save(sender).catch((error: unknown) => {
-        this.log.debug('Cannot store when a sender last sent alerts', { err: describeError(error) });
+        this.log.debug('Cannot store when a sender last sent alerts', { err: error });
       });
       if (this.unsavedByName.get(sender.name) === sender) this.unsavedByName.delete(sender.name);
     }

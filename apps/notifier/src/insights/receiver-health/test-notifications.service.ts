@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import type { IntegrationTest } from '@tocsin/api/receivers';
 import { describeIntegration } from '@tocsin/api/timeline';
 import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
-import { Log, describeError } from '@tocsin/common/log/log';
+import { Log } from '@tocsin/common/log/log';
 import { oneLine } from '@tocsin/common/text';
 import { Clock } from '@tocsin/common/time/clock';
 import { getNextTokenMs, refill, type TokenBucket, countWholeTokens } from '@tocsin/common/time/token-bucket';
@@ -158,7 +158,7 @@ export class TestNotificationsService {
       return { outcome, response };
     } catch (error) {
       // `notify` should never throw. If it does, the results of the other integrations are still returned.
-      this.log.error('Test notification failed', { integration: integration.key, err: describeError(error) });
+      this.log.error('Test notification failed', { integration: integration.key, err: error });
       return { outcome: { kind: 'rejected', reason: 'other', message: 'internal error, see the log' } };
     }
   }

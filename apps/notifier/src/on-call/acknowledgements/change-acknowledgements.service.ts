@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { describeError, Log } from '@tocsin/common/log/log';
+import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { isImplausiblyInFuture } from '@tocsin/common/time/set-back';
 import { retryConflicts } from '../../storage/shared-rows/change-rows.service';
@@ -87,7 +87,7 @@ export class ChangeAcknowledgementsService {
     try {
       await this.groups.flushNow(groupId);
     } catch (error) {
-      this.log.warn('A changed acknowledgement will be sent later', { group: groupId, err: describeError(error) });
+      this.log.warn('A changed acknowledgement will be sent later', { group: groupId, err: error });
     }
   }
 }

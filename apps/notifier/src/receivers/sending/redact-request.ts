@@ -1,6 +1,8 @@
 import { StringDecoder } from 'node:string_decoder';
 import type { WebhookRequest } from '@tocsin/api/receivers';
-import { isSecretName } from '@tocsin/config/secret';
+import { describeError } from '@tocsin/common/log/log';
+import { formatStack, UnexpectedError } from '@tocsin/common/log/stack';
+import { isSecretName, Secret } from '@tocsin/config/secret';
 import { decodePercent, redact } from '@tocsin/http/client/redact';
 import type { Notification } from '../integration';
 import type { RequestBody } from './sender';
@@ -58,4 +60,19 @@ export function listUrlTokens(url: string): string[] {
 
 function looksLikeKey(word: string): boolean {
   return word.length >= (/[\dA-Z]/.test(word) ? 8 : 16);
+}
+
+/** Returns a copy of an integration's unexpected error, without the secrets of its settings, links, and URLs. */
+export function redactBug(error: unknown, settings: object, notification: Notification): UnexpectedError {
+  const message = describeError(error);
+  const configured = listConfiguredSecrets(settings);
+  const urls = [...configured, ...(message.match(/https?:\/\/[^\s"']+/g) ?? [])];
+  const secrets = [...configured, ...urls.flatMap(listUrlTokens), ...listActionTokens(notification)];
+  return new UnexpectedError(redact(message, secrets), formatStack(error));
+}
+
+function listConfiguredSecrets(value: unknown): string[] {
+  if (value instanceof Secret) return [value.reveal()];
+  if (typeof value !== 'object' || value === null) return [];
+  return (value instanceof Map ? [...value.values()] : Object.values(value)).flatMap(listConfiguredSecrets);
 }

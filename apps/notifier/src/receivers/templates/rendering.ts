@@ -1,6 +1,6 @@
 import { getOrAdd } from '@tocsin/common/collections';
 import { describeError } from '@tocsin/common/log/log';
-import { type Failure, toFailure } from '@tocsin/go/failure';
+import { formatStack, UnexpectedError } from '@tocsin/common/log/stack';
 import { escapeHtml } from '@tocsin/go/text/escape';
 import { getMessage } from './compose-message';
 import { type Layout, type MessageLine, type TextSetting, toSource } from './default-text';
@@ -10,7 +10,16 @@ import { COLORS, getsMessage, isLayout, MESSAGE_LINES, type MessageEngines } fro
 import type { NotificationFacts } from './notification-facts';
 import { readYaml, renderValue } from './render-value';
 import { redactTemplateError } from './template-errors';
-import type { MessageFormat, Rendered, TemplateForm, TemplateLibrary, TemplateRun, Templates } from './templates';
+import {
+  type MessageFormat,
+  type Rendered,
+  type RenderFailure,
+  type TemplateForm,
+  type TemplateLibrary,
+  type TemplateRun,
+  type Templates,
+  toRenderFailure,
+} from './templates';
 
 /**
  * The role that a setting plays in a message. The role decides which built-in value can replace the setting's template:
@@ -37,9 +46,9 @@ export function needsEscaping({ origin }: ChosenText): boolean {
 /** A rendered message, or the error if not even the fallback message could be built. */
 export type RenderResult<T> =
   /** `fallbackReason` is the error that caused a fallback message, or null if the configured templates worked. */
-  | { readonly ok: true; readonly message: T; readonly fallbackReason: string | null }
+  | { readonly ok: true; readonly message: T; readonly fallbackReason: string | null; readonly bug?: unknown }
   /** Even the fallback message failed. */
-  | Failure;
+  | RenderFailure;
 
 /**
  * Builds a message with `make`. If that throws, usually because of a template, it builds a fallback message instead, so
@@ -63,13 +72,18 @@ export function renderMessage<T>(
     try {
       return { ok: true, message: make(new Rendering(facts, fallback, run, engines)), fallbackReason };
     } catch (error) {
-      return toFailure(describeError(error));
+      return toRenderFailure(describeError(error), error);
     }
   };
   const fallBack = (reason: string) => makeWith(builtIn ?? buildFallbackMessage(facts, reason), reason);
   if (useFallback && builtIn === null) return fallBack(UNFINISHED_REASON);
   const configured = makeWith(builtIn, null);
-  return configured.ok ? configured : fallBack(configured.error);
+  return configured.ok ? configured : { bug: configured.bug, ...fallBack(configured.error) };
+}
+
+/** Returns the error to throw for a failed template. It keeps the stack of a bug. */
+function toError({ error, bug }: RenderFailure): Error {
+  return bug === undefined ? new Error(error) : new UnexpectedError(error, formatStack(bug));
 }
 
 /** Prepares the template data. If that throws, the returned renderer fails every template with that error. */
@@ -77,7 +91,7 @@ function runOrFailing(templates: Templates, facts: NotificationFacts): TemplateR
   try {
     return templates.of(facts);
   } catch (error) {
-    const fail = (): Rendered => toFailure(`cannot create the template data: ${describeError(error)}`);
+    const fail = (): Rendered => toRenderFailure(`cannot create the template data: ${describeError(error)}`, error);
     return { text: fail, html: fail };
   }
 }
@@ -156,7 +170,7 @@ export class Rendering {
       return { origin: 'line', text: MESSAGE_LINES[part](message, this.facts) };
     }
     const result = this.run(this.engines?.handlebars)[form](`{{> tocsin.${part}}}`, format);
-    if (!result.ok) throw new Error(result.error);
+    if (!result.ok) throw toError(result);
     return { origin: 'layout', text: result.text };
   }
 
@@ -212,7 +226,7 @@ export class Rendering {
     const yaml = (source: string): string => (note === '' ? text(source) : text(source).replaceAll(note, inBrackets));
     const valueOf = (source: string): unknown => {
       const result = this.run().value?.(source) ?? { ok: true, value: readYaml(yaml(source)) };
-      if (!result.ok) throw new Error(result.error);
+      if (!result.ok) throw toError(result);
       return result.value;
     };
     return renderValue(configured, text, valueOf);
@@ -237,7 +251,7 @@ export class Rendering {
   private render(source: string, form: TemplateForm, format?: MessageFormat, shown = (error: string) => error): string {
     if (!source.includes('{{')) return source;
     const result = this.run()[form](source, format);
-    if (!result.ok) throw new Error(shown(result.error));
+    if (!result.ok) throw toError({ ...result, error: shown(result.error) });
     return result.text;
   }
 }

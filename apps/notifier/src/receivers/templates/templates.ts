@@ -1,4 +1,5 @@
-import type { Result } from '@tocsin/go/failure';
+import { isBug } from '@tocsin/common/log/stack';
+import type { Failure, Result } from '@tocsin/go/failure';
 import type { TemplateData } from './go-template-data';
 import type { Markup } from './markup';
 import type { Message } from './message';
@@ -66,8 +67,22 @@ export interface TemplateRun {
 type RenderedValue = Result<{ value: unknown }>;
 
 /** A rendered template, or an error that starts with its position, such as `template: NAME:LINE:COL: …`. */
-export type Rendered = Result<{
-  text: string;
-  /** Set if the template knows the state only from `message`, so it can't report missing data as resolved. */
-  describesEveryState?: true;
-}>;
+export type Rendered = Result<
+  {
+    text: string;
+    /** Set if the template knows the state only from `message`, so it can't report missing data as resolved. */
+    describesEveryState?: true;
+  },
+  RenderFailure
+>;
+
+/** Why a template or message couldn't be rendered. */
+export interface RenderFailure extends Failure {
+  /** The error for the log, if the mistake is in Tocsin rather than in the template. */
+  readonly bug?: unknown;
+}
+
+/** Returns the failure for a caught error. `reason` is what the user sees. */
+export function toRenderFailure(reason: string, error: unknown): RenderFailure {
+  return { ok: false, error: reason, ...(isBug(error) && { bug: error }) };
+}

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { Injectable } from '@nestjs/common';
 import { countIf } from '@tocsin/common/collections';
 import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
-import { Log, describeError } from '@tocsin/common/log/log';
+import { Log } from '@tocsin/common/log/log';
 import { Clock, sleep, type Timer } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { pause, runInSlices } from '@tocsin/common/time/slices';
@@ -182,7 +182,7 @@ export class LiveFeedService {
   /** Joins the update that is running, if any. */
   private update(): Promise<void> {
     this.updating ??= this.updateSnapshot()
-      .catch((error: unknown) => this.log.error('Live updates of the web UI failed', { err: describeError(error) }))
+      .catch((error: unknown) => this.log.error('Live updates of the web UI failed', { err: error }))
       .finally(() => {
         this.updating = null;
         this.scheduleNext();

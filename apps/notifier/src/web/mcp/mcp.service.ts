@@ -1,6 +1,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { CallToolResult, McpHttpHandler } from '@modelcontextprotocol/server';
 import { Injectable } from '@nestjs/common';
+import { isBug } from '@tocsin/common/log/stack';
 import { excerpt } from '@tocsin/http/client/http-result';
 import { Platform } from '@tocsin/state/instance/platform';
 import * as z from 'zod';
@@ -59,11 +60,12 @@ export class McpService {
   }
 
   /** Runs a tool. Returns each failure as a tool error, so that the agent can correct its arguments. */
-  private async call({ inputSchema, run }: Tool, input: unknown): Promise<CallToolResult> {
+  private async call({ name, inputSchema, run }: Tool, input: unknown): Promise<CallToolResult> {
     try {
       const result = await run(this.api, inputSchema.parse(input));
       return { content: [{ type: 'text', text: encodeResult(result) }] };
     } catch (error) {
+      if (isBug(error)) this.platform.log.error('Unexpected error in an MCP tool', { tool: name, err: error });
       const message = error instanceof z.ZodError ? z.prettifyError(error) : (error as Error).message;
       return { isError: true, content: [{ type: 'text', text: excerpt(message, MAX_ERROR_LENGTH) }] };
     }

@@ -43,7 +43,10 @@ export class SnsSender implements Sender {
     const message = attempt.render((rendering) => buildSnsMessage(this.config, rendering, toKey));
     const { signal } = attempt;
     if (signal.aborted) return abortedOutcome(signal);
-    const published = this.publish(message, attempt).catch((error: unknown) => this.failed(error));
+    const published = this.publish(message, attempt).catch((error: unknown) => {
+      attempt.logIfBug(error);
+      return this.failed(error);
+    });
     return untilAborted(signal, published);
   }
 

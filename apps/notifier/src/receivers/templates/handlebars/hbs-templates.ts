@@ -7,7 +7,14 @@ import { getBuiltInTemplates } from '../go-templates';
 import { HTML, PLAIN } from '../markup';
 import { NotificationFacts } from '../notification-facts';
 import { readJsonValue } from '../render-value';
-import type { MessageFormat, Rendered, TemplateForm, TemplateRun, Templates } from '../templates';
+import {
+  type MessageFormat,
+  type Rendered,
+  type TemplateForm,
+  type TemplateRun,
+  type Templates,
+  toRenderFailure,
+} from '../templates';
 import { type HbsData, toHbsData } from './hbs-data';
 import { type HbsPartial, toHandlebarsSource, WEBHOOK_PAYLOAD } from './hbs-defaults';
 import {
@@ -147,7 +154,7 @@ export class HbsTemplates implements Templates {
       if (text.length <= MAX_LENGTH) return { ok: true, text };
       return toFailure(`handlebars: exceeded ${MAX_LENGTH} characters`);
     } catch (error) {
-      return toFailure(hbsErrorText(error, '', source, HELPER_NAMES));
+      return toRenderFailure(hbsErrorText(error, '', source, HELPER_NAMES), error);
     }
   }
 
