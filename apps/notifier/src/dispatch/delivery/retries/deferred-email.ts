@@ -52,8 +52,8 @@ export function planRecipientRetry(
 }
 
 /**
- * Returns whether a deferred email is before its deadline, and still the group's latest. A notifier of 0.5.0, or one in
- * outage mode, can send a newer email without ending the retries, and even a failed email may have arrived.
+ * Returns whether a deferred email is before its deadline, and still the group's latest. A notifier in outage mode
+ * can send a newer email without ending the retries, and even a failed email may have arrived.
  */
 export function mayRetry({ deferred, lastNotified, lastFailed }: NotificationRecord, nowMs: number): boolean {
   if (deferred === undefined || lastFailed !== null) return false;

@@ -10,7 +10,6 @@ import { createDispatch, type Dispatch } from '../../create-dispatch';
 import { LargeDeliveries } from '../../delivery/limits/large-deliveries.service';
 import { DeliveryFixture } from '../../delivery/testing/delivery-fixture';
 import { NotifierMetrics } from '../../notifier.metrics';
-import type { Peer } from '../peers';
 
 /** What a notifier's request comes to, after `afterMs` (default 0). */
 export type Response = DeliveryOutcome & { readonly afterMs?: number };
@@ -23,8 +22,6 @@ export class ClusterFixture extends DeliveryFixture {
   readonly notifiers = new Map<string, Dispatch>();
   /** The names of the notifiers that take no work, and say that they are catching up with Redis. */
   readonly catchingUp = new Set<string>();
-  /** Further peers, whose work the test does by hand. */
-  readonly otherPeers: Peer[] = [];
 
   /** Starts a notifier whose requests get these responses, the last one repeatedly. Without any, it takes no work. */
   join(name: string, responses: readonly Response[]): void {
@@ -48,7 +45,7 @@ export class ClusterFixture extends DeliveryFixture {
         ...active,
         integrations: new IntegrationRegistry(active.integrations.all().map((one) => ({ ...one, notify }))),
       },
-      peers: { selfName: name, list: () => [...listPeers(), ...this.otherPeers], countNotifiers: () => notifiers.size },
+      peers: { selfName: name, list: listPeers, countNotifiers: () => notifiers.size },
       largeDeliveries: new LargeDeliveries(clock),
       onCall: NO_ON_CALL,
       silences: new SilenceLookup([]),
