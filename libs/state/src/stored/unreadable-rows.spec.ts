@@ -12,8 +12,8 @@ describe('UnreadableRows', () => {
     rows.add('alerts', 'a', new Error('it has no labels'));
     expect(rows.count).toBe(101);
     expect(lines).toEqual([
-      { table: 'silences', firstKey: 's0', err: 'it has no version', kept: 'a file' },
-      { table: 'alerts', firstKey: 'a', err: 'it has no labels' },
+      { table: 'silences', firstKey: 's0', err: new Error('it has no version'), kept: 'a file' },
+      { table: 'alerts', firstKey: 'a', err: new Error('it has no labels') },
     ]);
   });
 });
