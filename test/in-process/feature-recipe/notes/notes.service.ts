@@ -47,7 +47,7 @@ export class NotesService {
       const known = this.store.get(id);
       // The time must increase with each change, even within one millisecond.
       const changedAtMs = Math.max(this.clock.nowMs(), (known?.changedAtMs ?? 0) + 1);
-      const row = { id, text, changedAtMs };
+      const row = { ...known, id, text, changedAtMs };
       return this.store.write([{ kind: 'store', expectedVersion: known?.version ?? 0, row }]);
     });
   }

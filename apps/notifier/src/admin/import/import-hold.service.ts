@@ -31,7 +31,7 @@ export class ImportHoldService {
   private async holdFromNow(): Promise<void> {
     const nowMs = this.clock.nowMs();
     const known = this.holds.get(IMPORT_HOLD_ID);
-    const row = { importedAtMs: known?.importedAtMs ?? nowMs, sinceMs: nowMs };
+    const row = { ...known, importedAtMs: known?.importedAtMs ?? nowMs, sinceMs: nowMs };
     try {
       // A conflict means that another notifier has just done the same.
       await this.holds.write([{ kind: 'store', expectedVersion: known?.version ?? 0, row }]);

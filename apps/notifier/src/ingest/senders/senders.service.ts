@@ -97,7 +97,10 @@ export class SendersService {
     await retryConflicts(`sender ${sender.name}`, async () => {
       const stored = this.store.get(sender.name);
       if (stored !== undefined && stored.lastAlertMs >= sender.lastAlertMs) return 'outdated';
-      return this.store.write([{ kind: 'store', expectedVersion: stored?.version ?? 0, row: sender }], MAX_SENDERS);
+      return this.store.write(
+        [{ kind: 'store', expectedVersion: stored?.version ?? 0, row: { ...stored, ...sender } }],
+        MAX_SENDERS,
+      );
     });
   }
 

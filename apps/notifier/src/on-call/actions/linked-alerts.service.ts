@@ -65,7 +65,7 @@ export class LinkedAlertsService {
     this.writing.add(id);
     try {
       // A conflict needs no retry: another notifier has stored the same alerts.
-      const row = { id, fingerprints, changedAtMs };
+      const row = { ...known, id, fingerprints, changedAtMs };
       await this.store.write([{ kind: 'store', expectedVersion: known?.version ?? 0, row }]);
       this.failure.recovered('The alerts of links can be stored again');
     } catch (error) {

@@ -47,9 +47,17 @@ export function planSilence(
     const annotations = annotationsAfter(known, draft);
     // `login` identifies the author, so it changes only with `createdBy`. `changedBy` names whoever edits the silence.
     const { login } = draft.createdBy === known.createdBy ? known : draft;
+    const { version: _, changedBy: __, ...kept } = known;
     return {
       kind: 'updated',
-      silence: { ...draft, login, annotations, updatedAtMs: nowMs, ...(changedBy !== undefined && { changedBy }) },
+      silence: {
+        ...kept,
+        ...draft,
+        login,
+        annotations,
+        updatedAtMs: nowMs,
+        ...(changedBy !== undefined && { changedBy }),
+      },
     };
   }
   const startsAtMs = Math.max(draft.startsAtMs, nowMs);

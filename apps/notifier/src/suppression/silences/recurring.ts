@@ -159,11 +159,9 @@ export function toNewRow(row: Silence): SilenceWrite {
 
 /** Returns a later occurrence. Its ID is the series' key, followed by the start as 12 hexadecimal digits. */
 function createOccurrence(previous: Silence, startsAtMs: number, lengthMs: number, silences: SilenceView): Silence {
-  const { matcherSets, updatedAtMs, createdBy, login, comment, annotations, changedBy } = previous;
   const toId = (ms: number): string => getSeriesKey(previous.id) + ms.toString(16).padStart(12, '0');
   let idMs = startsAtMs;
   // An occurrence that someone has moved to an earlier time still has the ID of its original start.
   while (silences.get(toId(idMs)) !== undefined) idMs++;
-  const times = { startsAtMs, endsAtMs: startsAtMs + lengthMs, updatedAtMs };
-  return { id: toId(idMs), matcherSets, ...times, createdBy, login, comment, annotations, changedBy };
+  return { ...previous, id: toId(idMs), startsAtMs, endsAtMs: startsAtMs + lengthMs };
 }

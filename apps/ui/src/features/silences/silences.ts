@@ -95,9 +95,8 @@ export async function moveSilence(silence: Silence, startMs: number): Promise<vo
 }
 
 async function saveTimes(silence: Silence, startMs: number, endMs: number): Promise<void> {
-  const { id, matchers, createdBy, comment, annotations } = silence;
-  const times = { startsAt: toIsoTime(startMs), endsAt: toIsoTime(endMs) };
-  await saveSilence({ id, matchers, ...times, createdBy, comment, ...(annotations && { annotations }) });
+  // The API ignores the fields that only the server sets, such as `status`.
+  await saveSilence({ ...silence, startsAt: toIsoTime(startMs), endsAt: toIsoTime(endMs) });
 }
 
 export interface UpdateResult {
