@@ -11,7 +11,11 @@ import { MovableClock } from './support/movable-clock';
 const started = new Started();
 afterEach(() => started.stopAll());
 
-const CONFIG = 'route:\n  receiver: ops\n  group_by: [alertname]\nreceivers: [{ name: ops }]\n';
+const CONFIG = `route:
+  receiver: ops
+  group_by: [alertname]
+receivers: [{ name: ops }, { name: unused, webhook_configs: [{ url_file: missing }] }]
+`;
 const BROKEN_CONFIG = CONFIG.replace('receiver: ops', 'receiver: oops');
 
 type Notifier = InProcessNotifier<MovableClock>;
@@ -55,7 +59,7 @@ describe('the health checks', () => {
     expect(out).toContain('"oops"');
     const { members, files } = await readHealth(notifier);
     expect(members[0]?.report?.reload.failure?.location?.excerpt).toContainEqual({ line: 2, text: '  receiver: oops' });
-    expect(files).toMatchObject([{ summary: '1 route, 1 receiver', hasError: true }]);
+    expect(files).toMatchObject([{ summary: '1 route, 2 receivers', hasError: true }]);
 
     notifier.writeConfig(CONFIG);
     await notifier.reload();

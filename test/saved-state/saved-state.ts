@@ -110,7 +110,7 @@ export class SavedState {
     // A Redis that stalls on a busy machine must not fail a start, a request, or a shutdown.
     const opened = await openBackend({ ...place, clock, log, redisCommandTimeoutMs: 60_000 });
     // The clock of a Redis cannot be moved.
-    const backend: Backend = opened.kind === 'redis' ? { ...opened, clock } : opened;
+    const backend: Backend = opened.kind === 'redis' ? { ...opened, clock, skewMs: () => 0 } : opened;
     const files = {
       onCall: temp.write('oncall.yml', addressed(saved('oncall.yml').toString())),
       config: temp.write('alertmanager.yml', edit(addressed(saved('alertmanager.yml').toString()))),

@@ -29,6 +29,8 @@ export interface Position {
 export interface YamlFinding extends Position {
   readonly path: YamlPath;
   readonly message: string;
+  /** Set on a warning that means that some alerts can't arrive. The health checks fail for it. */
+  readonly losesAlerts?: true;
 }
 
 /** A value with its position. `node` is null for missing, empty and `null` values. */
@@ -239,6 +241,11 @@ export function formatFinding(file: string, finding: YamlFinding): string {
 /** Returns a finding's message, prefixed with its position in an encoded text if it has one. */
 export function formatFindingMessage({ inText, message }: Pick<YamlFinding, 'inText' | 'message'>): string {
   return inText === undefined ? message : `${inText}: ${message}`;
+}
+
+/** Marks a warning as one that means that some alerts can't arrive. */
+export function markAsLosingAlerts<Finding extends YamlFinding>(finding: Finding): Finding {
+  return { ...finding, losesAlerts: true };
 }
 
 /** Formats findings as `FILE:LINE:COL: message`, one per line. */

@@ -8,6 +8,7 @@ import { findPlaceholders } from '@tocsin/config/find-placeholders';
 import { VARIABLE_NOT_REPLACED } from '@tocsin/config/variables';
 import {
   getSourceText,
+  markAsLosingAlerts,
   type YamlDocument,
   type YamlFinding,
   type YamlPath,
@@ -65,7 +66,8 @@ export async function lintPrometheusConfig(
   for (const { place, pattern, similar } of unmatched) {
     const reason = await diagnoseUnmatchedPattern(pattern, { similar, directory, except, isForOtherMachine });
     if (reason.kind !== 'mistake') continue;
-    findings.push(toFinding(document, place, reason.message));
+    const finding = toFinding(document, place, reason.message);
+    findings.push(place.path[0] === 'rule_files' ? markAsLosingAlerts(finding) : finding);
   }
   return findings;
 }
@@ -84,7 +86,7 @@ export async function lintValues(document: YamlDocument, decoder: Decoder<unknow
     });
   return [
     ...placeholders.filter((finding) => !isReplaced(finding, document)),
-    ...check(plain, ['static_configs', '*', 'targets', '*'], targetProblem),
+    ...check(plain, ['static_configs', '*', 'targets', '*'], targetProblem).map(markAsLosingAlerts),
     ...check(jobs, ['metrics_path'], pathProblem),
     ...check(jobs, ['scheme'], (text) => (/^(?:https?|)$/i.test(text) ? null : 'write scheme: http or scheme: https')),
   ].map(withVariableAdvice);

@@ -11,7 +11,7 @@ import {
   string,
   withDefault,
 } from '@tocsin/config/decode';
-import type { YamlFinding } from '@tocsin/config/yaml-document';
+import { markAsLosingAlerts, type YamlFinding } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import type { LabelNameMode } from '@tocsin/labels/label-set';
 import { relabelConfigs } from '@tocsin/labels/relabel/relabel.schema';
@@ -166,6 +166,7 @@ function scrapeConfigWith(mode: LabelNameMode, defaults: ScrapeDefaults): Decode
       ...raw.native_histogram_bucket_limit,
       ...raw.native_histogram_min_bucket_factor,
     ];
-    return { config, warnings: [...raw.scrape_failure_log_file, ...histograms, ...collectDiscoveryWarnings(raw)] };
+    const undiscovered = collectDiscoveryWarnings(raw).map(markAsLosingAlerts);
+    return { config, warnings: [...raw.scrape_failure_log_file, ...histograms, ...undiscovered] };
   });
 }

@@ -70,7 +70,7 @@ export class EvaluatorRun {
       webConfigFile: null,
       build,
       hostname,
-      instance: 'evaluator',
+      instance: 'one',
       backend: { kind: 'embedded', clock, store, close: async () => {} },
       log,
       notifier: notifier.notifier,

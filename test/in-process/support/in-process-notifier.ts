@@ -88,7 +88,7 @@ export class InProcessNotifier<C extends Clock = Clock> {
       log: { ...nullLog, warn: (message) => void this.warnings.push(message) },
       instance: randomUUID(),
       // The clock of Redis cannot be moved, so the notifier uses the test's clock.
-      backend: this.backend.kind === 'redis' ? { ...this.backend, clock } : this.backend,
+      backend: this.backend.kind === 'redis' ? { ...this.backend, clock, skewMs: () => 0 } : this.backend,
       ...options,
     });
     // With a simulated clock, the start only goes on while the test moves that clock.

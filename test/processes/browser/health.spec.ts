@@ -125,6 +125,17 @@ describe('the health checks in the web UI', () => {
     await page.context().close();
   }, 120_000);
 
+  it('show a mistake in the setup as a banner and on Status', async () => {
+    const config = 'route: { receiver: ops }\nreceivers: [{ name: ops, webhook_configs: [{ url_file: ops-url }] }]';
+    const { url } = await started.add(startStandalone({ config, rules: RULES }));
+    const { page } = await openPage(browser, `${url}/#/silences`);
+    await banner(page, "Notifications to ops need a secret that can't be read.").getByRole('link').click();
+    await page.getByRole('list', { name: 'Problems' }).getByText('fix the file ops-url').waitFor();
+    await page.getByRole('list', { name: 'Checks' }).getByText('set --datasource.url').waitFor();
+    await checkLayout(page, 'status with mistakes in the setup');
+    await page.context().close();
+  }, 120_000);
+
   it('link from Status only to other screens', async () => {
     const problems = ['storage', 'targets'].map((check) => ({ check, status: 'warning', title: check, detail: [] }));
     const json = { ...(await readHealth(tocsin.url)), problems };

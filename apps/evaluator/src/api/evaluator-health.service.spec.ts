@@ -16,7 +16,17 @@ describe('EvaluatorHealthService', () => {
     const self = { name: 'one', startedAtMs: 0 };
     const active = { groups: [group], files: { groups: [] } };
     const states = { latest: async () => [null] };
-    const dependencies = [{ configFile: null }, self, active, {}, states, {}, outage, clock];
+    const dependencies = [
+      { configFile: null },
+      self,
+      active,
+      {},
+      states,
+      {},
+      { update: async () => {} },
+      outage,
+      clock,
+    ];
     const service = new EvaluatorHealthService(...(dependencies as unknown as Dependencies));
     await service.read();
     clock.set(4 * group.intervalMs);

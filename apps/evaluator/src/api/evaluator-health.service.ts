@@ -10,6 +10,7 @@ import { ActiveFiles } from '../config/evaluator-files.loader';
 import { DatasourceService } from '../datasource/datasource.service';
 import { GroupStatesService } from '../state/group-states.service';
 import { listEvaluatorFiles, summarizeRules } from './rules-health';
+import { EvaluatorSetupService } from './setup/evaluator-setup.service';
 
 /** Collects the facts from which a notifier computes its health checks of targets, rules, and configuration. */
 @Injectable()
@@ -24,6 +25,7 @@ export class EvaluatorHealthService {
     private readonly lastReload: LastReload,
     private readonly states: GroupStatesService,
     private readonly datasource: DatasourceService,
+    private readonly setup: EvaluatorSetupService,
     private readonly outage: OutageMode,
     private readonly clock: Clock,
   ) {}
@@ -34,6 +36,7 @@ export class EvaluatorHealthService {
     const [latest, targets] = await Promise.all([
       this.states.latest(groups.map(({ id }) => id)),
       this.datasource.metricsStore?.summarizeTargets() ?? null,
+      this.setup.update(),
     ]);
     const nowMs = this.clock.nowMs();
     const known = groups.map((group, at) => {

@@ -6,29 +6,34 @@ import { toConfigFile } from '@tocsin/config/error-location';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { isNotEvaluated, type KnownGroup } from '../evaluation/system-alerts/system-series';
 import type { RuleGroup } from '../rules/rule-group';
+import type { RuleHealth } from '../state/rule-state-codec';
 
 const MAX_RULE_FILES = 100;
 
-/** Counts the rules that are waiting for their first evaluation, are overdue, fail, or have no data. */
+/** Counts the rules that are waiting for their first evaluation, are overdue or skipped, fail, or have no data. */
 export function summarizeRules(groups: readonly KnownGroup[], nowMs: number): RulesHealth {
   const overdue = groups.filter((group) => isNotEvaluated(group, nowMs));
   const pending = groups.filter((group) => group.latest === null && !isNotEvaluated(group, nowMs));
   const results = groups.flatMap(listResults);
-  // A recording rule without a remote write target has nowhere to write, which follows from the setup.
-  const failing = results.filter(
-    ({ health, problems = [] }) => health === 'err' && !problems.includes('no-remote-write'),
-  );
+  const failing = results.filter((result) => result.health === 'err' && !isSkipped(result));
+  const onTime = groups.filter((group) => !isNotEvaluated(group, nowMs));
   const [first] = failing;
   const latestMs = findMax(groups, (group) => group.latest?.summary.evaluatedAtMs ?? 0);
   return {
     total: countRules(groups),
     pending: countRules(pending),
     overdue: countRules(overdue),
+    skipped: countIf(onTime.flatMap(listResults), isSkipped),
     failing: failing.length,
     firstFailure: first === undefined ? null : { rule: first.name, error: first.lastError },
     withoutData: countIf(results, ({ kept = [] }) => kept.length > 0),
     evaluatedAt: latestMs === 0 ? null : formatRfc3339Millis(latestMs),
   };
+}
+
+/** A recording rule without a remote write target isn't failing, because the datasource may record the same series. */
+function isSkipped({ problems = [] }: RuleHealth): boolean {
+  return problems.includes('no-remote-write');
 }
 
 /** Returns the last result of each rule, except for rules whose result was empty. */

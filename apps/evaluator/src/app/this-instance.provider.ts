@@ -5,6 +5,7 @@ import { Instance } from '@tocsin/state/instance/instance-registry';
 import { encodeMemberReport } from '@tocsin/state/instance/member-report';
 import { Platform } from '@tocsin/state/instance/platform';
 import { encodeHealth, PublishedHealth } from '../cluster/replica-health';
+import { RULE_VERSIONS } from '../cluster/rule-versions';
 import { DatasourceService } from '../datasource/datasource.service';
 import { METRICS_SINCE } from '../evaluation/scheduling/group-schedule';
 import { WebOptions, WebService } from '../web/web.service';
@@ -19,8 +20,9 @@ export const thisInstance = factory({
     get details() {
       // A notifier in the same process already reports the errors of that process.
       const errors = notifier === undefined ? (platform.unhandledErrors?.count ?? 0) : 0;
-      const report = encodeMemberReport(platform, lifecycle.startedAtMs, lastReload.status, errors, published.fault);
-      const details = { ...report, ...encodeHealth(published.health) };
+      const { health, fault, setup, ruleVersions } = published;
+      const report = encodeMemberReport(platform, lifecycle.startedAtMs, lastReload.status, errors, fault, setup);
+      const details = { ...report, ...encodeHealth(health), [RULE_VERSIONS]: ruleVersions };
       if (connection?.kind !== 'built-in') return details;
       return { ...details, [METRICS_SINCE]: String(connection.metricsStore.completeSinceMs) };
     },

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { createHash, hash } from 'node:crypto';
 import { runToCompletion, type Sliced } from '@tocsin/common/time/slices';
 import {
   extractManifestFiles,
@@ -64,12 +64,25 @@ export function* parseRuleFiles(
       ? withTexts(file, yield* parsed.parse(file, read.text, options))
       : ({ ok: false, errors: [read.error] } as const);
     if (loaded.ok) {
-      groups.push(...loaded.groups);
+      groups.push(...withSourceHashes(loaded.groups, read));
       warnings.push(...loaded.warnings);
     } else errors.push(...loaded.errors);
   }
   parsed.endLoad();
   return errors.length > 0 ? { ok: false, errors } : { ok: true, groups, warnings };
+}
+
+/**
+ * Sets `sourceHash` if the file uses variables. Before they are expanded, the file may not be valid YAML, so this hashes
+ * each group's text without comment lines and blank lines. If the groups can't be told apart, the whole file counts.
+ */
+function withSourceHashes(groups: readonly RuleGroup[], read: RuleText): readonly RuleGroup[] {
+  if (!read.ok || read.unexpanded === undefined) return groups;
+  const lines = read.unexpanded.split('\n').map((line) => line.trimEnd());
+  const text = lines.filter((line) => line !== '' && !line.trimStart().startsWith('#')).join('\n');
+  const parts = splitGroups(text);
+  const hashes = (parts?.length === groups.length ? parts : [text]).map((part) => hash('sha256', part, 'base64url'));
+  return groups.map((group, at) => ({ ...group, sourceHash: hashes[at] ?? hashes[0]! }));
 }
 
 /** Reads a rule file from its text. */

@@ -6,14 +6,14 @@ import { expandBraces, hasWildcard } from '@tocsin/config/file-pattern';
 import { globFilesDeep } from '@tocsin/config/file-pattern.loader';
 import { hideUrlSecrets } from '@tocsin/config/secret';
 import { readTextFile } from '@tocsin/config/text-file.loader';
-import { type Failures, type Result, type TextResult, toFailure } from '@tocsin/go/failure';
+import { type Failures, type Result, toFailure } from '@tocsin/go/failure';
 import { quote } from '@tocsin/go/text/quote';
 import { HttpClient, type HttpClientOptions } from '@tocsin/http/client/http-client';
 import { DEFAULT_HTTP_CONFIG } from '@tocsin/http/client/http-config';
 import { NO_SHARED_TEMPLATES, parseSharedTemplates, type SharedTemplates } from './rule-template';
 
-/** The contents of a rule file, or the error from reading it. */
-export type RuleText = TextResult;
+/** The contents of a rule file, or the error from reading it. `unexpanded` is set if the file uses variables. */
+export type RuleText = Result<{ text: string; unexpanded?: string }>;
 
 /** Reads all rule files before any is parsed, so that they form a consistent snapshot. Returns them by file name. */
 export async function readRuleTexts(
@@ -100,6 +100,7 @@ async function isFile(path: string): Promise<boolean> {
   );
 }
 
+const VARIABLE = /%\{([^{}\n]+)\}/g;
 const TIMEOUT_MS = 30_000;
 const MAX_BYTES = 64 * 1024 * 1024;
 
@@ -112,7 +113,9 @@ export function isRuleUrl(file: string): boolean {
 export async function readRuleText(file: string, http: HttpClientOptions): Promise<RuleText> {
   try {
     const text = await (isRuleUrl(file) ? fetchText(file, http) : readTextFile(file));
-    return { ok: true, text: text.replace(/%\{([^{}\n]+)\}/g, (all, name: string) => http.environment[name] ?? all) };
+    if (text.search(VARIABLE) < 0) return { ok: true, text };
+    const expanded = text.replace(VARIABLE, (all, name: string) => http.environment[name] ?? all);
+    return { ok: true, text: expanded, unexpanded: text };
   } catch (error) {
     return toFailure(isRuleUrl(file) ? describeError(error) : describeFileError(error));
   }

@@ -1,12 +1,11 @@
 import { AppError } from '@tocsin/common/errors/app-error';
-import { listStepTargets } from '../on-call/policies/escalation-policy';
-import { listSchedulePeople } from '../on-call/schedules/schedule';
 import { buildIntegration, IntegrationRegistry, loadEngines } from '../receivers/configured.integration';
 import { importSender } from '../receivers/integration-kinds';
 import { toSectionKey } from '../receivers/receiver.schema';
 import type { OutgoingContext } from '../receivers/sending/sender';
 import { type Integration, integrationKey } from '../receivers/integration';
 import type { NotifierConfig } from './notifier-config';
+import { listUsedReceivers } from './used-receivers';
 
 /** The error code for an integration that can't be built, for example because a certificate file is missing. */
 const RECEIVER_UNUSABLE = 'receivers.unusable';
@@ -22,14 +21,11 @@ export async function buildIntegrations(
   config: NotifierConfig,
   outgoing: OutgoingContext,
 ): Promise<IntegrationRegistry> {
-  const { receivers, routes, escalationPolicies, schedules } = config;
-  const used = new Set([...routes.byId.values()].map(({ receiver }) => receiver));
-  for (const name of [...escalationPolicies.values()].flatMap(listStepTargets)) used.add(name);
-  for (const name of schedules.flatMap(listSchedulePeople)) used.add(name);
+  const used = listUsedReceivers(config);
   const built: Integration[] = [];
   const errors: string[] = [];
   const unusable = new Map<string, string>();
-  for (const { name, integrations } of receivers) {
+  for (const { name, integrations } of config.receivers) {
     for (const integration of integrations) {
       const context = { ...outgoing, ...(await loadEngines(integration, config, config.people.includes(name))) };
       const { kind, index } = integration;

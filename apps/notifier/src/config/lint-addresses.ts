@@ -1,5 +1,5 @@
 import { HIDDEN } from '@tocsin/config/secret';
-import type { YamlDocument, YamlPath } from '@tocsin/config/yaml-document';
+import { markAsLosingAlerts, type YamlDocument, type YamlPath } from '@tocsin/config/yaml-document';
 import { quote } from '@tocsin/go/text/quote';
 import { checkHttpUrl } from '@tocsin/http/client/url.schema';
 import { type IntegrationConfig, settings } from '../receivers/integration-kinds';
@@ -12,15 +12,15 @@ import { NotificationFacts } from '../receivers/templates/notification-facts';
 import type { TemplateFile } from '../receivers/templates/open-templates.loader';
 import type { TemplateLanguage, TemplateLibrary } from '../receivers/templates/templates';
 import type { LintCode, LintFinding, NotifierConfig } from './notifier-config';
+import { listUsedReceivers } from './used-receivers';
 
 /**
  * Finds email addresses and webhook URLs that can't work, and bots that get more messages than they accept. A templated
  * address is checked only if it renders to the same text for all alerts.
  */
-export function lintAddresses(
-  { receivers, templates, templateFiles }: Pick<NotifierConfig, 'receivers' | 'templates' | 'templateFiles'>,
-  document: YamlDocument,
-): LintFinding[] {
+export function lintAddresses(config: NotifierConfig, document: YamlDocument): LintFinding[] {
+  const { receivers, templates, templateFiles } = config;
+  const used = listUsedReceivers(config);
   const findings = new Map<string, LintFinding>();
   const texts = new FixedTexts(templates, templateFiles);
   const bots = new BotRates();
@@ -28,10 +28,13 @@ export function lintAddresses(
     const known = (text: string): string => texts.of(text, templateLanguage, name) ?? text;
     for (const integration of integrations) {
       const entry = ['receivers', at, toSectionKey(integration.kind), integration.index];
-      for (const { code, field, message } of [...findProblems(integration, known), ...bots.add(name, integration)]) {
+      const problems = [...findProblems(integration, known), ...bots.add(name, integration)];
+      for (const { code, field, message, isFatal } of problems) {
         const path = findPath(document, entry, field, integration.kind === 'email' ? 'smtp' : integration.kind);
         // Deduplicate the findings, because several integrations can inherit the same invalid value from `global`.
-        findings.set(JSON.stringify([path, message]), { ...document.finding(path, message), code });
+        const key = JSON.stringify([path, message]);
+        const finding = findings.get(key) ?? { ...document.finding(path, message), code };
+        findings.set(key, isFatal && used.has(name) ? markAsLosingAlerts(finding) : finding);
       }
     }
   }
@@ -45,6 +48,8 @@ interface Problem {
   readonly code: LintCode;
   readonly field: YamlPath;
   readonly message: string;
+  /** Whether the integration can't deliver anything. Default false. */
+  readonly isFatal?: boolean;
 }
 
 /**
@@ -57,7 +62,7 @@ function findProblems({ kind, config }: IntegrationConfig, known: (text: string)
   if (kind !== 'webhook') return [];
   const url = known(config.url.reveal());
   const services = config.payload === null ? NOT_FOR_WEBHOOKS : NOT_FOR_PAYLOADS;
-  return [...findUrlProblems(url), ...wrongService(url, 'url', services)];
+  return [...findUrlProblems(url), ...wrongService(url, 'url', services, config.payload === null)];
 }
 
 /** Adds up the rate limits of the integrations that post to the same bot of a group chat. */
@@ -118,10 +123,12 @@ const NOT_FOR_WEBHOOKS: WrongServices = [
   ...NOT_FOR_PAYLOADS,
 ];
 
-function wrongService(text: string, key: string, services: WrongServices): Problem[] {
+function wrongService(text: string, key: string, services: WrongServices, isFatal = true): Problem[] {
   const url = URL.parse(text);
   const [, advice] = services.find(([pattern]) => url !== null && pattern.test(url.host + url.pathname)) ?? [];
-  return advice === undefined ? [] : [{ code: 'address-invalid', field: [key], message: `this URL ${advice}` }];
+  return advice === undefined
+    ? []
+    : [{ code: 'address-invalid', field: [key], message: `this URL ${advice}`, isFatal }];
 }
 
 /**
@@ -132,14 +139,16 @@ function findUrlProblems(url: string): Problem[] {
   const isPossible = isTemplate(url) && (/^https?:\/\//i.test(begin) || 'https://'.startsWith(begin.toLowerCase()));
   const checked = checkHttpUrl(begin);
   if (isPossible || url === '' || url.includes(HIDDEN) || checked.ok) return [];
-  return [{ code: 'address-invalid', field: ['url'], message: `the template gives an invalid URL: ${checked.error}` }];
+  const message = `the template gives an invalid URL: ${checked.error}`;
+  return [{ code: 'address-invalid', field: ['url'], message, isFatal: true }];
 }
 
 function findEmailProblems(config: EmailConfig): Problem[] {
   const { to, from, headers, authUsername, oauth2 } = config;
   const invalid = Object.entries({ to, from }).flatMap(([name, text]): Problem[] => {
     const problem = addressProblem(text);
-    return problem === null ? [] : [{ code: 'address-invalid', field: [name], message: problem }];
+    if (problem === null) return [];
+    return [{ code: 'address-invalid', field: [name], message: problem, isFatal: !parseAddresses(text).ok }];
   });
   if (addressesIn(from).length > 1) {
     invalid.push({ code: 'address-invalid', field: ['from'], message: `${quote(from)} must be only one address` });

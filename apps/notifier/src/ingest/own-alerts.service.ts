@@ -23,13 +23,13 @@ export class OwnAlertsService {
   ) {}
 
   /**
-   * Adds an alert that is updated at the start and then every minute. Call this from a constructor. `describe` returns
-   * the annotations, or null if there is no problem.
+   * Adds an alert that is updated at the start and then, by default, every minute. Call this from a constructor.
+   * `describe` returns the annotations, or null if there is no problem.
    *
    * Returns a function that updates the alert immediately. If the store fails, it logs that, and the next refresh tries
    * again.
    */
-  register(labels: Labels, describe: () => Labels | null): () => Promise<void> {
+  register(labels: Labels, describe: () => Labels | null, intervalMs = REFRESH_INTERVAL_MS): () => Promise<void> {
     const name = readAlertName(labels);
     const attempt = createLoggedAttempt(this.log, `Cannot update the alert ${name}`, `Updated ${name}`);
     const update = async () => {
@@ -37,7 +37,7 @@ export class OwnAlertsService {
       const alert = planOwnAlert(labels, describe(), this.alertStore.alerts, nowMs);
       if (alert !== null) await attempt(() => this.intake.ingest([alert], nowMs, 'the notifier'));
     };
-    this.refreshes.push(new PeriodicTask({ clock: this.clock, delayMs: () => REFRESH_INTERVAL_MS, round: update }));
+    this.refreshes.push(new PeriodicTask({ clock: this.clock, delayMs: () => intervalMs, round: update }));
     return update;
   }
 

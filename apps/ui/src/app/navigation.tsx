@@ -21,8 +21,9 @@ export function Navigation({ current, onHelp }: { current: string; onHelp: () =>
   const critical = useMemo(() => countIf(active, ({ labels }) => isUrgent(labels)), [active]);
   const { targetsDown = 0, rulesFailing = 0, hasMetrics = true } = evaluator;
   const failingRules = useMemo(() => countFailingRules(alerts), [alerts]) + rulesFailing;
-  const statusProblems = countIf(failedChecks, ({ check }) =>
-    ['configuration', 'senders', 'cluster', 'processes'].includes(check),
+  const statusProblems = countIf(
+    failedChecks,
+    ({ check, setup }) => setup !== undefined || ['configuration', 'senders', 'cluster', 'processes'].includes(check),
   );
   const problems = failedNotifications + failingRules + targetsDown + statusProblems;
   const { data: report } = useShadowReport();

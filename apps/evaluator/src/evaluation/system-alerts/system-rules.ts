@@ -95,6 +95,14 @@ const SYSTEM_ALERTS = {
     labels: { task: '' },
     isDefault: true,
   },
+  TocsinRulesDiffer: {
+    series: 'tocsin_rules_differ',
+    forMs: 0,
+    summary: '{{ $labels.reason }}',
+    description:
+      'Only one evaluator evaluates each group, so new rules may never fire. Deploy the same rule files to all evaluators, and reload each of them.',
+    isDefault: true,
+  },
 } as const satisfies Readonly<Record<string, SystemAlert>>;
 
 export type SystemAlertName = keyof typeof SYSTEM_ALERTS;

@@ -1,4 +1,4 @@
-import type { CheckName, CheckStatus, HealthCheck, HealthProblem, HealthText } from '@tocsin/api/health';
+import type { CheckName, CheckStatus, HealthCheck, HealthProblem, HealthText, Member } from '@tocsin/api/health';
 
 /** The outcome of one check, with the reasons why it fails. */
 export interface CheckResult extends Omit<HealthCheck, 'history'> {
@@ -36,4 +36,14 @@ export function toPendingResult(name: CheckName, summary: string, detail: Health
 export function formatNames(names: readonly string[], total = names.length): string {
   const shown = total > 3 ? [...names.slice(0, 2), `${total - 2} more`] : names;
   return shown.length < 3 ? shown.join(' and ') : `${shown.slice(0, -1).join(', ')}, and ${shown.at(-1)}`;
+}
+
+/** Returns a member's host name, followed by its address if another member with that role has the same host. */
+export function describeHost({ role, address, report }: Member, members: readonly Member[]): string {
+  if (report === undefined) return address;
+  const { hostname } = report;
+  const sharesHost = members.some(
+    (one) => one.role === role && one.address !== address && one.report?.hostname === hostname,
+  );
+  return sharesHost ? `${hostname} (${address})` : hostname;
 }

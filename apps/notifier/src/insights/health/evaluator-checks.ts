@@ -33,7 +33,7 @@ export function checkEvaluator(facts: EvaluatorFacts): CheckResult[] {
       return [toResult('rules', 'Unknown', ['No report from the evaluator'], [finding])];
     }
     case 'running':
-      return [toPendingResult('rules', 'Not checked', ["Set --evaluator.url to the evaluator's address"])];
+      return [toPendingResult('rules', 'Not checked', ['Start the notifier with --evaluator.url'])];
     case 'reported': {
       const { targets, targetCount, rules } = facts.health;
       const targetResults =
@@ -75,8 +75,8 @@ function checkTargets({ total, up, down, longestDown, downJobs = [], scrapedAt }
 }
 
 function checkRules(rules: RulesHealth): CheckResult {
-  const { total, pending, overdue, evaluatedAt } = rules;
-  const evaluated = `${total - pending - overdue} evaluated`;
+  const { total, pending, overdue, skipped = 0, evaluatedAt } = rules;
+  const evaluated = `${total - pending - overdue - skipped} evaluated`;
   const [worst, ...others] = listRuleFindings(rules);
   if (worst !== undefined) {
     const detail = evaluatedAt === null ? ['Never evaluated'] : [`${evaluated} `, { ago: evaluatedAt }];
@@ -85,7 +85,10 @@ function checkRules(rules: RulesHealth): CheckResult {
   }
   // A group with a long interval may first run an hour after the start, so one evaluation of any rule is enough.
   if (evaluatedAt === null) return toPendingResult('rules', `${total} loaded`, ['Waiting for the first evaluation']);
-  return toResult('rules', evaluated, [{ ago: evaluatedAt }, ', no errors']);
+  if (skipped === 0) return toResult('rules', evaluated, [{ ago: evaluatedAt }, ', no errors']);
+  const summary = `${evaluated}, ${skipped} skipped`;
+  const detail = [{ ago: evaluatedAt }, '; recording rules need --remote-write.url on the evaluator'];
+  return skipped === total ? toPendingResult('rules', summary, detail) : toResult('rules', summary, detail);
 }
 
 /** A problem of the rules, and the summary that the check gets if this is its worst problem. */

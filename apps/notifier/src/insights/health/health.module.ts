@@ -15,6 +15,8 @@ import { HealthController } from './health.controller';
 import { HealthService } from './health.service';
 import { InstallationFactsService } from './installation-facts.service';
 import { RestartAlertService } from './restart-alert.service';
+import { ClockAlertService } from './setup/clock-alert.service';
+import { NotifierSetupService } from './setup/notifier-setup.service';
 import { UnfinishedGroupsService } from './unfinished-groups.service';
 import { UnloadedChangesService } from './unloaded-changes.service';
 
@@ -32,6 +34,7 @@ import { UnloadedChangesService } from './unloaded-changes.service';
   ],
   controllers: [HealthController],
   providers: [
+    ClockAlertService,
     DeliveryFactsService,
     UnfinishedGroupsService,
     EvaluatorFactsService,
@@ -39,9 +42,10 @@ import { UnloadedChangesService } from './unloaded-changes.service';
     FaultAlertService,
     HealthService,
     InstallationFactsService,
+    NotifierSetupService,
     RestartAlertService,
     UnloadedChangesService,
   ],
-  exports: [EvaluatorStatusService, HealthService],
+  exports: [EvaluatorStatusService, HealthService, NotifierSetupService],
 })
 export class HealthModule {}

@@ -4,7 +4,7 @@ import type { ShadowReport } from '@tocsin/api/shadow';
 import { sumBy } from '@tocsin/common/collections';
 import { formatCount } from '@tocsin/common/format-count';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
-import { type CheckResult, type Finding, formatNames, toPendingResult, toResult } from './check-result';
+import { type CheckResult, describeHost, type Finding, formatNames, toPendingResult, toResult } from './check-result';
 
 /**
  * Checks that every regular sender is on time. Without senders, there is no result if alerts have another source, such
@@ -175,13 +175,10 @@ export function checkStorage(redisUnavailableSince: string | null, writeProblem:
 
 /** Checks that no member depends on the others to do its work. Returns a result only if one does. */
 export function checkCluster(members: readonly Member[]): CheckResult[] {
-  const findings = members.flatMap(({ role, address, report }): Finding[] => {
-    if (report?.fault === undefined) return [];
-    const { hostname, fault } = report;
-    const sharesHost = members.some(
-      (one) => one.role === role && one.address !== address && one.report?.hostname === hostname,
-    );
-    const title = `The ${role} on ${sharesHost ? `${hostname} (${address})` : hostname} can't ${fault.task}`;
+  const findings = members.flatMap((member): Finding[] => {
+    const fault = member.report?.fault;
+    if (fault === undefined) return [];
+    const title = `The ${member.role} on ${describeHost(member, members)} can't ${fault.task}`;
     const detail = ['It has been failing since ', { time: fault.since }, `. Last error: ${fault.error}`];
     return [{ status: 'warning', title, detail }];
   });

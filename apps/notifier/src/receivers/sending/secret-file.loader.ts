@@ -1,6 +1,7 @@
 import { describeFileError } from '@tocsin/common/errors/input-errors';
 import type { Secret } from '@tocsin/config/secret';
 import { readTextFile } from '@tocsin/config/text-file.loader';
+import { type TextResult, toFailure } from '@tocsin/go/failure';
 import { toYamlKey } from '../settings/checks';
 import { NotSent, retryable } from './sender';
 
@@ -37,9 +38,18 @@ export async function readSetting(
   whiteSpace = 'trim',
 ): Promise<string> {
   if (file === '') return typeof value === 'string' ? value : value.reveal();
-  const unreadable = (reason: string): NotSent => new NotSent(retryable(`read ${field} ${file}: ${reason}`));
-  const text = await readTextFile(file).catch((error: unknown) => Promise.reject(unreadable(describeFileError(error))));
+  const read = await readSecretFile(file);
   // Another process may be in the middle of writing the file, so this error is retried.
-  if (text.trim() === '') throw unreadable('it is empty');
-  return whiteSpace === 'trim' ? text.trim() : text;
+  if (!read.ok) throw new NotSent(retryable(`read ${field} ${file}: ${read.error}`));
+  return whiteSpace === 'trim' ? read.text.trim() : read.text;
+}
+
+/** Returns the untrimmed content of a file, or why it is unreadable or empty. Never throws. */
+export async function readSecretFile(file: string): Promise<TextResult> {
+  try {
+    const text = await readTextFile(file);
+    return text.trim() === '' ? toFailure('it is empty') : { ok: true, text };
+  } catch (error) {
+    return toFailure(describeFileError(error));
+  }
 }

@@ -16,7 +16,7 @@ export function ProblemRows({ problems }: { problems: readonly HealthProblem[] }
   return (
     <Rows label="Problems">
       {problems.map((problem) => (
-        <HealthProblemRow key={problem.title} problem={problem} />
+        <HealthProblemRow key={JSON.stringify([problem.title, problem.setup && problem.detail])} problem={problem} />
       ))}
     </Rows>
   );

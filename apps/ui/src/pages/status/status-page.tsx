@@ -43,7 +43,8 @@ export default function StatusPage() {
   const { data: cluster } = clusterQuery;
   const { data: running } = configQuery;
   if (health === undefined || cluster === undefined || running === undefined) return <Loading />;
-  const problems = health.problems.filter(({ check }) => check !== 'configuration');
+  // A failed reload has its own card.
+  const problems = health.problems.filter(({ check, setup }) => check !== 'configuration' || setup !== undefined);
   const panel = <InstallationPanel health={health} cluster={cluster} running={running} />;
   return (
     <Screen title="Status" state={<LoadedTime health={health} />} actions={<ReloadButton />} panel={panel}>
