@@ -1,7 +1,7 @@
 // `npm run dev -- [COMMAND] [FLAGS]`: runs a server, by default the quick start, and restarts it whenever one of its
 // source files is saved. Vite serves the web UI with hot reload, unless `--no-ui` is given. `--inspect` and its variants
 // go to Node.js, and all other flags to Tocsin.
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -68,15 +68,15 @@ function startVite(notifierUrl) {
   });
 }
 
-/** Creates this run's own `dist/`, with the files that the program expects around it. It is removed at the exit. */
+/** Creates this run's own output directory, with the files that the program expects around it, until the exit. */
 function createOutputDirectory() {
   mkdirSync(`${root}.dev`, { recursive: true });
+  // All runs share this link, because a rule file's path identifies its rules in the stored state.
+  execFileSync('ln', ['-sfn', '../examples', `${root}.dev/examples`]);
   const directory = mkdtempSync(`${root}.dev/build-`);
   process.on('exit', () => rmSync(directory, { recursive: true, force: true }));
-  mkdirSync(`${directory}/dist`);
-  symlinkSync(`${root}examples`, `${directory}/examples`);
-  symlinkSync(`${root}dist/ui`, `${directory}/dist/ui`);
-  return `${directory}/dist`;
+  symlinkSync(`${root}dist/ui`, `${directory}/ui`);
+  return directory;
 }
 
 /** Builds a bundle now and after each change. esbuild prints the errors. */

@@ -42,5 +42,6 @@ describe('Secret', () => {
     ],
     ['http://a/scrape?target=redis%3A%2F%2Fme%3Apw%40db', 'http://a/scrape?target=xxxxx'],
     ['http://a/probe?target=http%3A%2F%2Fb%3A80%3Fc%3Dd', 'http://a/probe?target=http%3A%2F%2Fb%3A80%3Fc%3Dd'],
+    ['http://a/?token=\\ab\\cd&e=f', 'http://a/?token=xxxxx&e=f'],
   ])('shows %s as %s', (text, shown) => expect(hideUrlSecrets(text)).toBe(shown));
 });

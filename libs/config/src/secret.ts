@@ -37,8 +37,8 @@ export class Secret {
 /** Matches names of URL parameters and labels that suggest a secret. Users choose these names, so this is a guess. */
 const SECRET_NAME = /(?:password|passphrase|secrets?|token|credentials|key|auth|authorization|cookie|sig|signature)$/i;
 const PASSWORD = /(:\/\/[^\s/@:"']*):[^\s/"']*@/g;
-/** In JSON, Go writes `&` as `\u0026`. A backslash ends the value, so that the escape that it begins stays intact. */
-const PARAMETER = /((?:[?&]|\\u0026)[\w.-]*)=([^\s&#"',?\\]+)/g;
+/** In JSON, a value can also end at `\"`, `\n`, or `\u0026`, which is how Go writes `&`. */
+const PARAMETER = /((?:[?&]|\\u0026)[\w.-]*)=((?:[^\s&#"',?\\]|\\(?!u0026)[^\s&"n]){1,16384})/g;
 
 /**
  * Hides passwords and secret parameters of all URLs in a text. If the text is JSON, it stays valid. Source: Go

@@ -40,15 +40,17 @@ export function invoke(
   call: () => Value | FunctionFailure,
 ): Slot {
   let result: Value | FunctionFailure;
+  let thrown: unknown;
   try {
     result = call();
   } catch (error) {
     if (error instanceof LimitExceeded || error instanceof ExecutionFailure) throw error;
+    thrown = error;
     result = new FunctionFailure(error instanceof Error ? error.message : String(error));
   }
   if (result instanceof FunctionFailure) {
     execution.node = node;
-    return execution.fail(`error calling ${name}: ${result.message}`);
+    return execution.fail(`error calling ${name}: ${result.message}`, thrown);
   }
   return of.result === ANY ? new Boxed(result) : result;
 }

@@ -110,18 +110,20 @@ export class Execution {
     return this.fail(`undefined variable: ${name}`);
   }
 
-  fail(reason: string): never {
-    throw new ExecutionFailure(this.errorAt(reason));
+  fail(reason: string, thrown?: unknown): never {
+    throw new ExecutionFailure(this.errorAt(reason, thrown));
   }
 
-  /** Creates an error at the current node. */
-  errorAt(reason: string): TemplateError {
+  /** Creates an error at the current node. `thrown` is the exception behind it, if there is one. */
+  errorAt(reason: string, thrown?: unknown): TemplateError {
     const { name, source } = this.tree;
     const { line, column } = getPosition(source, this.node?.pos ?? 0);
     const context = this.node === null ? '' : printNode(this.node);
     const place = `${source.name}:${line}:${column}`;
     const message = `template: ${place}: executing ${quote(name)} at <${context}>: ${reason}`;
-    return { message: toWellFormed(message), reason: toWellFormed(reason), name: source.name, line, column };
+    const error = { message: toWellFormed(message), reason: toWellFormed(reason), name: source.name, line, column };
+    // A template itself can cause a `RangeError`, for example with too long a text.
+    return thrown instanceof TypeError ? { ...error, bug: thrown } : error;
   }
 
   /**
@@ -132,7 +134,7 @@ export class Execution {
     if (thrown instanceof ExecutionFailure) return thrown.error;
     if (thrown instanceof LimitExceeded) return this.errorAt(thrown.message);
     if (thrown instanceof RangeError) return this.errorAt(`exceeded what the program can hold: ${thrown.message}`);
-    return this.errorAt(thrown instanceof Error ? thrown.message : String(thrown));
+    return this.errorAt(thrown instanceof Error ? thrown.message : String(thrown), thrown);
   }
 }
 

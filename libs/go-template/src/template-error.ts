@@ -12,6 +12,8 @@ export interface TemplateError {
   readonly line: number;
   /** In bytes from 0, as in Go; null if Go only reports the line. */
   readonly column: number | null;
+  /** The exception, if the error comes from a bug in a function or in this library. */
+  readonly bug?: TypeError;
 }
 
 /** Thrown at a syntax error, and caught where parsing started. */

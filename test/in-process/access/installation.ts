@@ -2,7 +2,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { type IncomingHttpHeaders, type IncomingMessage, request } from 'node:http';
 import { text as readText } from 'node:stream/consumers';
-import { type Log, nullLog } from '@tocsin/common/log/log';
+import { type Log, nullLog, stringifyErrors } from '@tocsin/common/log/log';
 import { freePort } from '@tocsin/common/testing/free-port';
 import { type RunningEvaluator, startEvaluator } from '@tocsin/evaluator/main';
 import { DEFAULT_OPTIONS as EVALUATOR_OPTIONS } from '@tocsin/evaluator/testing/default-options';
@@ -121,7 +121,8 @@ export class Installation {
 
   async open(access: string, { config = CONFIG, onCall, hasUsers, ...options }: Setup = {}): Promise<void> {
     const { directory, clock } = this;
-    const write: Log['info'] = (message, fields) => void this.lines.push(`${message} ${JSON.stringify(fields)}`);
+    const write: Log['info'] = (message, fields = {}) =>
+      void this.lines.push(`${message} ${JSON.stringify(stringifyErrors(fields))}`);
     const log = { ...nullLog, info: write, warn: write, error: write };
     const storagePath = directory.file('data');
     const backend = await openBackend({ redisUrl: null, redisPrefix: '', storagePath, clock, log: nullLog });

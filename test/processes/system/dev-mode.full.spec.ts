@@ -57,6 +57,8 @@ describe('npm run dev', () => {
     expect((await fetch(readyUrl)).ok).toBe(true);
     append(service, "console.log('changed service');");
     await waitForOutput('changed service');
+    append('apps/notifier/src/receivers/templates/handlebars/layouts/tocsin.chat.hbs', 'changed layout');
+    await waitForOutput('dev: starting');
     append('apps/metrics/src/thread/metrics.worker.ts', "console.log(new Error('changed worker').stack);");
     await waitForOutput(/changed worker\n.*metrics\.worker\.ts:\d+/);
 
@@ -64,6 +66,6 @@ describe('npm run dev', () => {
     expect(await once(dev, 'exit')).toEqual([0, null]);
     await expect(fetch(readyUrl)).rejects.toThrow();
     await expect(fetch(`http://${address}`)).rejects.toThrow();
-    expect(readdirSync(checkout.file('.dev'))).toEqual(['data']);
+    expect(readdirSync(checkout.file('.dev'))).toEqual(['data', 'examples']);
   });
 });

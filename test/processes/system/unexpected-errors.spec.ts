@@ -23,6 +23,10 @@ RegExp.prototype.test = function (text) {
   if (text === 'marked-payload-Disk') plantedBug('in-message');
   return exec.call(this, text) !== null;
 };
+const { get } = Object.getOwnPropertyDescriptor(URL.prototype, 'origin');
+Object.defineProperty(URL.prototype, 'origin', {
+  get() { return this.port === '2' && new Error().stack.includes('.perform') ? plantedBug('in-client') : get.call(this); },
+});
 `;
 
 const CONFIG = `
@@ -30,6 +34,7 @@ route: { receiver: team, group_wait: 0s, group_by: [alertname] }
 receivers:
   - name: team
     slack_configs: [{ api_url: 'http://127.0.0.1:1/${SECRET}', text: 'marked-text-{{ .GroupLabels.alertname }}' }]
+    discord_configs: [{ webhook_url: 'http://127.0.0.1:2/' }]
     webhook_configs: [{ url: 'http://127.0.0.1:1/', payload: { a: 'marked-payload-{{ .GroupLabels.alertname }}' } }]
 `;
 
@@ -74,6 +79,7 @@ describe.each([
   it.each([
     ['in-request', /source=error\.filter\.ts:\d+ .* path=\/api\/v2\/silences /],
     ['in-delivery', /source=due-runner\.ts:\d+ .* integration=team\/slack\/0 .*groupKey=\S+Disk/],
+    ['in-client', /source=http-client\.ts:\d+ .* host=127\.0\.0\.1:2 /],
     ['in-message', /source=configured\.integration\.ts:\d+ .* integration=team\/webhook\/0 groupKey=\S+Disk/],
   ])('has the stack and the subject of the bug %s, but no secret', async (place, subject) => {
     const line = await findLine(place);
@@ -83,6 +89,6 @@ describe.each([
   });
 
   it('has no stack for a refused connection', async () => {
-    expect(await findLine('Notify attempt failed')).not.toContain('stack=');
+    expect(await findLine('refused')).not.toContain('stack=');
   });
 });

@@ -190,7 +190,7 @@ describe('EvaluateGroupService', () => {
     expect(sender.sent).toEqual([...both('0s'), ...both('120s')]);
     expect(writer.written.filter((line) => line.includes(' r{'))).toEqual(['0s r{host=a} 1', '180s r{host=a} 1']);
     const stack = expect.stringContaining('evaluate-group.spec.ts') as string;
-    expect(stacks).toEqual([stack, stack]);
+    expect(stacks).toEqual([stack, stack, stack, stack]);
   });
 
   it('adds evaluations to the history', async () => {

@@ -67,7 +67,7 @@ export async function startThread({ configText, ...options }: ThreadData, log: L
   const shared = await openSharedState(options, state, machineClock, log);
   const { clock } = shared;
   const store = await openStore(options, registry, clock, log);
-  const http = { userAgent: `Tocsin/${options.build.version}`, clock, environment: process.env };
+  const http = { userAgent: `Tocsin/${options.build.version}`, clock, log, environment: process.env };
   const valueLimit = (): number => config.scraping?.defaults.labelValueLengthLimit ?? 0;
 
   const positions = state.table('forwarding', LOG_POSITION);

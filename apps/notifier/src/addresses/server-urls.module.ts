@@ -1,6 +1,5 @@
 import { Module } from '@nestjs/common';
 import { factory } from '@tocsin/common/lifecycle/factory.provider';
-import { Log } from '@tocsin/common/log/log';
 import { HttpClientOptions } from '@tocsin/http/client/http-client';
 import { OutgoingContext } from '../receivers/sending/sender';
 import { AddressOptions } from './address-options';
@@ -12,8 +11,8 @@ import { ServerUrls } from './server-urls';
     ServerUrls,
     factory({
       provide: OutgoingContext,
-      inject: [HttpClientOptions, AddressOptions, ServerUrls, Log],
-      useFactory: (client, { egress }, urls, log) => ({ ...client, egress, log, externalUrl: () => urls.external }),
+      inject: [HttpClientOptions, AddressOptions, ServerUrls],
+      useFactory: (client, { egress }, urls) => ({ ...client, egress, externalUrl: () => urls.external }),
     }),
   ],
   exports: [ServerUrls, OutgoingContext],

@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { ENDED_SESSIONS } from '../admin/login/ended-session';
+import { FAILED_REQUESTS } from '../dispatch/failed-requests/failed-request';
 import { SENDERS } from '../ingest/senders/sender-store';
 import { ACKNOWLEDGEMENTS } from '../on-call/acknowledgements/acknowledgement';
 import { LINKED_ALERTS } from '../on-call/actions/linked-alerts';
+import { REPLACED_LINK_KEY } from '../on-call/actions/replaced-link-key';
 import { HANDOFFS } from '../on-call/shifts/handoff';
 import { OVERRIDES } from '../on-call/shifts/live-override';
 import { IMPORT_HOLD } from '../storage/notifications/import-hold';
@@ -21,6 +23,7 @@ const silence = {
   comment: '',
   annotations: {},
 };
+const request = { messageId: 'm', body: '', totalBytes: 0, isTruncated: false, isRedacted: false };
 const shift = { schedule: 's', person: 'a', startMs: 1, changedAtMs };
 
 const load = <Row>(kind: RowKind<Row>, stored: object) => decodeRow(kind, 'id', `7 ${JSON.stringify(stored)}`);
@@ -36,10 +39,12 @@ describe('a row with a field of a newer version', () => {
     toCase(ACKNOWLEDGEMENTS, { by: 'a', atMs: 1, note: '', untilMs: null, alerts: { f: 1 }, changedAtMs }),
     toCase(DELETED_ROWS, { deletedAtMs: 1, changedAtMs }),
     toCase(ENDED_SESSIONS, { login: 'a', changedAtMs }),
+    toCase(FAILED_REQUESTS, { groupId: 'g', integration: 'i', sequence: 1, request, changedAtMs }),
     toCase(HANDOFFS, shift),
     toCase(IMPORT_HOLD, { importedAtMs: 1, sinceMs: 1 }),
     toCase(LINKED_ALERTS, { fingerprints: ['f'], changedAtMs }),
     toCase(OVERRIDES, { ...shift, insteadOf: null, endMs: 9, by: 'a', note: '', createdAtMs: 1 }),
+    toCase(REPLACED_LINK_KEY, { key: 'k', changedAtMs }),
     toCase(SENDERS, { lastAlertMs: 1, repeated: null }),
     toCase(SILENCES, silence),
   ])('is written back unchanged in $table', ({ fields, rewrite }) => {

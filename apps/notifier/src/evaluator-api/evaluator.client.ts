@@ -86,7 +86,8 @@ export class EvaluatorClient {
 
   private getRemote(baseUrl: string): Evaluator {
     const server: Evaluator = { get: (path, timeoutMs) => this.request(baseUrl, path, timeoutMs) };
-    const remote = this.remotesByUrl.get(baseUrl) ?? new RemoteEvaluatorClient(server, this.client.clock);
+    const remote =
+      this.remotesByUrl.get(baseUrl) ?? new RemoteEvaluatorClient(server, this.client.clock, this.client.log);
     this.remotesByUrl.set(baseUrl, remote);
     return remote;
   }

@@ -1,6 +1,7 @@
 import type { EvaluatorHealth, RulesHealth } from '@tocsin/api/health';
 import type { EvaluationStatus, Rules } from '@tocsin/api/rules';
-import { describeError } from '@tocsin/common/log/log';
+import { describeError, type Log } from '@tocsin/common/log/log';
+import { isBug } from '@tocsin/common/log/stack';
 import { clamp } from '@tocsin/common/order';
 import type { Clock } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
@@ -34,6 +35,7 @@ export class PrometheusClient implements Evaluator {
     private readonly server: Evaluator,
     private readonly targetCount: TargetCountClient,
     private readonly clock: Clock,
+    private readonly log?: Log,
   ) {}
 
   /** Responds to a request for a path below `api/`. Never throws. */
@@ -53,6 +55,7 @@ export class PrometheusClient implements Evaluator {
         }
       }
     } catch (error) {
+      if (isBug(error)) this.log?.error('Unexpected error while reading from Prometheus', { endpoint, err: error });
       return { kind: 'failed', reason: describeError(error) };
     }
   }

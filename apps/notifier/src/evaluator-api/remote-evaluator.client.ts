@@ -1,3 +1,4 @@
+import type { Log } from '@tocsin/common/log/log';
 import type { Clock } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { PrometheusClient } from './prometheus.client';
@@ -16,6 +17,7 @@ export class RemoteEvaluatorClient implements Evaluator {
   constructor(
     private readonly server: Evaluator,
     private readonly clock: Clock,
+    private readonly log?: Log,
   ) {
     this.targetCount = new TargetCountClient(server, clock);
   }
@@ -41,7 +43,8 @@ export class RemoteEvaluatorClient implements Evaluator {
     if (status.kind !== 'response') return status;
     // The error may come from a proxy, and then says nothing about the server behind it.
     if (status.status >= 500) return server;
-    const api = isForbidden || isUnknownPath(status) ? new PrometheusClient(server, this.targetCount, clock) : server;
+    const api =
+      isForbidden || isUnknownPath(status) ? new PrometheusClient(server, this.targetCount, clock, this.log) : server;
     this.identified = { atMs, api };
     return api;
   }

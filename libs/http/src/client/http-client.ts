@@ -1,5 +1,8 @@
 import { isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { getErrorCode } from '@tocsin/common/errors/error-code';
+import { describeError, type Log } from '@tocsin/common/log/log';
+import { formatStack, isBug } from '@tocsin/common/log/stack';
 import type { Clock } from '@tocsin/common/time/clock';
 import { hideUrlSecrets } from '@tocsin/config/secret';
 import type { TextMap } from '@tocsin/go/maps';
@@ -43,6 +46,8 @@ export abstract class HttpClientOptions {
   abstract readonly clock: Clock;
   /** For `proxy_from_environment`. */
   abstract readonly environment: Environment;
+  /** Receives the bugs that end in a failed request or a fallback. By default, they aren't logged. */
+  abstract readonly log?: Log;
   /** Traces requests. Default: no tracing. */
   abstract readonly spans?: ClientSpans;
   /** Where requests may be sent. Default: anywhere. */
@@ -202,15 +207,23 @@ export class HttpClient {
       request.onCredentials?.(secrets);
       return this.follow(call, credentials, urls);
     };
-    const result = await run().catch(failure);
-    return withoutSecrets(result, request, (message) => {
+    const hide = (message: string): string => {
       const { config, options } = this;
       const toProxies = urls.flatMap((sentTo) => listProxySecrets(config.proxy, sentTo, options.environment));
       const configuredUrl = URL.parse(request.baseUrl ?? '') ?? url;
       const own = [...listSecretsSentTo(configuredUrl), ...toProxies, ...secrets, ...(request.secrets ?? [])];
       // The server's error may also quote a URL of its own, such as that of its upstream.
       return hideUrlSecrets(redactWords(redact(message, own), urls.slice(1).flatMap(listSentUrlParts)));
+    };
+    const result = await run().catch((error: unknown) => {
+      // Node.js rejects a bad header or URL with a `TypeError` too, but gives it a code.
+      if (isBug(error) && getErrorCode(error) === '') {
+        const fields = { host: url.host, err: hide(describeError(error)), stack: formatStack(error) };
+        this.options.log?.error('Unexpected error in an outgoing request', fields);
+      }
+      return failure(error);
     });
+    return withoutSecrets(result, request, hide);
   }
 
   /**

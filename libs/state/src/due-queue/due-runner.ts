@@ -1,5 +1,7 @@
+import { getErrorCode } from '@tocsin/common/errors/error-code';
+import { describeRedisProblem } from '@tocsin/common/errors/redis-unreachable';
 import { type Log, type LogFields, createLoggedAttempt, createFailureLog } from '@tocsin/common/log/log';
-import { isBug } from '@tocsin/common/log/stack';
+import { formatStack, isBug } from '@tocsin/common/log/stack';
 import { type Backoff, getBackoffMs } from '@tocsin/common/time/backoff';
 import { type Clock, type Timer, getMsUntilNextSecond } from '@tocsin/common/time/clock';
 import { MAX_AHEAD_MS } from '@tocsin/common/time/set-back';
@@ -248,8 +250,8 @@ export class DueRunner {
       await this.options.handle(leases);
       this.workFailure.recovered('Due work succeeds again');
     } catch (error) {
-      if (isBug(error)) this.reportBug(error, leases);
-      else this.workFailure.failed(WORK_FAILED, error);
+      if (isStorageFailure(error)) this.workFailure.failed(WORK_FAILED, error);
+      else this.reportBug(error, leases);
     }
     this.active.remove(leases);
     if (this.isFull) this.wake();
@@ -259,8 +261,13 @@ export class DueRunner {
   private reportBug(error: unknown, leases: readonly Lease[]): void {
     const { log, toLogFields = ({ partition, id }) => ({ partition, id }) } = this.options;
     const failed = leases.length === 1 ? leases[0] : leases.find((lease) => lease.isAbandoned);
-    log.error(WORK_FAILED, { ...(failed && toLogFields(failed)), err: error });
+    log.error(WORK_FAILED, { ...(failed && toLogFields(failed)), err: error, stack: formatStack(error) });
   }
+}
+
+/** Returns whether Redis or the disk has failed, which is the only error that a handler is expected to throw. */
+function isStorageFailure(error: unknown): boolean {
+  return describeRedisProblem(error) !== null || (getErrorCode(error) !== '' && !isBug(error));
 }
 
 function isPoison({ unfinished }: Claim): boolean {

@@ -103,7 +103,7 @@ export function runLuaWithoutPrecondition(
 ): Promise<unknown> {
   checkKeyCount(command, keys);
   const problem = problems.get(redis)?.() ?? null;
-  if (problem !== null) return Promise.reject(new Error(problem));
+  if (problem !== null) return Promise.reject(new AppError('redis_unusable', problem));
   return defined(redis, command)(keys.length, ...keys, ...args);
 }
 

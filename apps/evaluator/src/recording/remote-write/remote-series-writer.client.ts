@@ -1,5 +1,6 @@
 import { findMax } from '@tocsin/common/collections';
 import { type Log, describeError } from '@tocsin/common/log/log';
+import { isBug } from '@tocsin/common/log/stack';
 import { type Clock, sleep } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import type { HttpClientOptions } from '@tocsin/http/client/http-client';
@@ -58,6 +59,7 @@ export class RemoteSeriesWriter implements SeriesWriter {
         positions.push(position);
       }
     } catch (error) {
+      if (isBug(error)) throw error;
       return { kind: 'failed', reasons: toReasonsByRule(batch, `series could not be queued: ${describeError(error)}`) };
     }
     if (mode === 'queued') return { kind: 'accepted' };

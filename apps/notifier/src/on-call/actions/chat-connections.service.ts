@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { createFailureLog, describeError } from '@tocsin/common/log/log';
+import { toStackField } from '@tocsin/common/log/stack';
 import { MetricsRegistry, registerMetrics } from '@tocsin/common/metrics/registry.metrics';
 import { type Backoff, getBackoffMs } from '@tocsin/common/time/backoff';
 import { Clock, sleep } from '@tocsin/common/time/clock';
@@ -97,7 +98,7 @@ export class ChatConnectionsService {
     const failureLog = createFailureLog(platform.log);
     let attempts = 0;
     let briefConnections = 0;
-    const report = (reason: string | null): void => {
+    const report = (reason: string | null, thrown?: unknown): void => {
       if (reason === null) {
         attempts = 0;
         connection.state = 'connected';
@@ -105,7 +106,10 @@ export class ChatConnectionsService {
       }
       const error = excerpt(reason, MAX_ERROR_LENGTH);
       connection.state = { error };
-      failureLog.failed('Cannot connect to chat service; button presses may not arrive', error, { chat });
+      failureLog.failed('Cannot connect to chat service; button presses may not arrive', error, {
+        chat,
+        ...toStackField(thrown),
+      });
     };
     const press = (payload: unknown) => this.presses.receive(chat, payload);
     const isClustered = platform.backend.kind === 'redis';
@@ -124,7 +128,7 @@ export class ChatConnectionsService {
         // Slack closes each connection after a few hours, which isn't a failure.
         connection.state = 'connecting';
       } catch (error) {
-        if (!signal.aborted) report(describeError(error));
+        if (!signal.aborted) report(describeError(error), error);
       }
       void http?.close();
       attempts++;

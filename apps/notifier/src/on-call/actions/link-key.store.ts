@@ -48,7 +48,9 @@ export class LinkKeyService {
     await retryConflicts('the key for links', () => {
       const known = this.replaced.get(CURRENT_KEY_ID);
       const changedAtMs = Math.max(nowMs, (known?.changedAtMs ?? 0) + 1);
-      return this.replaced.write([{ kind: 'store', expectedVersion: known?.version ?? 0, row: { key, changedAtMs } }]);
+      return this.replaced.write([
+        { kind: 'store', expectedVersion: known?.version ?? 0, row: { ...known, key, changedAtMs } },
+      ]);
     });
     this.key = key;
     this.log.info('Replaced the signing key; the links in earlier notifications no longer work');

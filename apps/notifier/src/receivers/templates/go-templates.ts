@@ -18,7 +18,14 @@ import { type Labels, labelValue } from '@tocsin/labels/label-set';
 import { DEFAULT_TEMPLATES } from './default-templates';
 import { toGoTemplateValue, toTemplateData, type TemplateData } from './go-template-data';
 import { NotificationFacts } from './notification-facts';
-import type { Rendered, RouteLabelLookup, TemplateLibrary, TemplateRun, Templates } from './templates';
+import {
+  type Rendered,
+  type RouteLabelLookup,
+  type TemplateLibrary,
+  type TemplateRun,
+  type Templates,
+  toRenderFailure,
+} from './templates';
 
 /** The size of the compiled template cache. It needs a bound because templated URLs in files can change at any time. */
 const MAX_COMPILED = 5_000;
@@ -83,7 +90,7 @@ export class GoTemplates implements Templates {
     this.routeLabel = routeLabel;
     try {
       const executed = compiled.template.execute(data, budget);
-      return executed.ok ? executed : toFailure(executed.error.message);
+      return executed.ok ? executed : toRenderFailure(executed.error.message, executed.error.bug);
     } finally {
       this.routeLabel = previous;
     }

@@ -47,6 +47,7 @@ export function planSilence(
     const annotations = annotationsAfter(known, draft);
     // `login` identifies the author, so it changes only with `createdBy`. `changedBy` names whoever edits the silence.
     const { login } = draft.createdBy === known.createdBy ? known : draft;
+    // A field that the draft lacks stays, such as one of a newer version. To clear it, a draft sets it to `undefined`.
     const { version: _, changedBy: __, ...kept } = known;
     return {
       kind: 'updated',
