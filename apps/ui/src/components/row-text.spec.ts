@@ -28,7 +28,11 @@ describe('the row of an alert', () => {
       [{ ...STATE, pod: 'kps-kube-state-metrics-x2x7q', node: 'n7', env: 'staging' }],
       'A · staging · n7',
     ],
-    ['has the job if only a namespace is named', [{ namespace: 'web', job: 'api', instance: 'x:1' }], 'A · web | api'],
+    [
+      'has the job if only a namespace is named',
+      [{ namespace: 'web', job: 'api', instance: '10.0.0.2:80' }],
+      'A · web | api',
+    ],
     ['has the instance if nothing else names it', [{ instance: 'db1', job: 'node', team: 'db' }], 'A · db1'],
     [
       'has the container that tells two alerts apart',

@@ -160,7 +160,7 @@ function findPart(hints: AlertHints, pod: string | undefined, host: string | und
   return (
     known.find((name) => hints.pointsTo(name)) ??
     hinted.sort(ascending((name) => hints.findMention(name)))[0] ??
-    known.find((name) => name !== 'name' || isNew(name))
+    known.find((name) => !['name', 'application'].includes(name) || isNew(name))
   );
 }
 
@@ -170,7 +170,7 @@ function listOtherLabels(hints: AlertHints): string[] {
   const hasOwnService = hints.read('endpoint') === '' && !isReporterName(hints.read('service'));
   const names = sortedNames(hints.labels).filter((name) => {
     const value = hints.read(name);
-    const isOther = name === 'service' ? hasOwnService : !CONVENTIONAL_LABELS.has(name);
+    const isOther = name === 'service' ? hasOwnService : !CONVENTIONAL_LABELS.has(name) && !name.endsWith('_namespace');
     return isOther && value !== '' && value.length <= MAX_OTHER_LENGTH && !isAttribute(name, value);
   });
   const sites = names.length > 0 ? listSiteLabels(hints.labels) : [];
@@ -196,10 +196,10 @@ function isAboutHost(hints: AlertHints, { namespace, pod, host, part }: Candidat
   if (pod !== undefined)
     return isHostName(hints, host) || (hints.pointsTo(host) && hints.read(pod).includes('exporter'));
   if (namespace === undefined || hints.pointsTo(host)) return true;
-  return (
-    hints.listPresent([...SERVICE_LABELS, 'job']).every((name) => isReporterName(hints.read(name))) &&
-    !hints.pointsTo(namespace)
-  );
+  const hasOwnService = listOtherLabels(hints).some((name) => SERVICE_LABELS.includes(name));
+  if (hasOwnService || hints.pointsTo(namespace) || hints.findMention('job') < Infinity) return false;
+  // An endpoint without a pod is a machine, as for the kubelet or etcd.
+  return isHostName(hints, host) || hints.read('endpoint') !== '';
 }
 
 function isFromHostExporter(hints: AlertHints): boolean {

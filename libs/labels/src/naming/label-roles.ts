@@ -13,7 +13,7 @@ export const OBJECT_LABELS = [
 /** The labels that name a machine or a probed address. `instance` may be just the address of an exporter. */
 export const HOST_LABELS = [
   ...['exported_node', 'node', 'nodename', 'node_name', 'kubernetes_node', 'k8s_node_name'],
-  ...['host', 'hostname', 'Hostname', 'host_name', 'instance_name', 'exported_instance', 'instance'],
+  ...['host', 'hostname', 'Hostname', 'host_name', 'instance_name', 'exported_instance', 'instance', 'target'],
 ];
 
 export const DISK_LABELS = ['mountpoint', 'device', 'disk'];
@@ -21,7 +21,7 @@ export const DISK_LABELS = ['mountpoint', 'device', 'disk'];
 /** The labels that name something within a host or an application, even if the alert's texts don't mention it. */
 export const PART_LABELS = [
   ...['name', ...DISK_LABELS, 'volume', 'persistentvolume', 'interface', 'ifName', 'consumergroup', 'queue', 'topic'],
-  ...['datname', 'database', 'slo', 'exported_service', 'exported_job'],
+  ...['datname', 'database', 'slo', 'container_name', 'application', 'exported_service', 'exported_job'],
 ];
 
 export const SERVICE_LABELS = ['service', 'service_name', 'application', 'app'];
