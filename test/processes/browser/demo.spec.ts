@@ -117,7 +117,8 @@ describe('tocsin demo', () => {
   it('lists in the history the people who were not notified after those who were', async () => {
     const { page } = await openPage(browser, `${url}/#/history`);
     await page.getByText('bob · alice not notified').waitFor();
-    await page.getByText('bob, carol', { exact: true }).waitFor();
+    // The demo keeps running, so a second alert may have escalated to carol by now.
+    await page.getByText('bob, carol', { exact: true }).first().waitFor();
     await page.context().close();
   });
 
