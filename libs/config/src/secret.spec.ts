@@ -40,6 +40,7 @@ describe('Secret', () => {
       '"Get \\"http://a/?b=1\\u0026token=abc\\u0026key=d\\": EOF"',
       '"Get \\"http://a/?b=1\\u0026token=xxxxx\\u0026key=xxxxx\\": EOF"',
     ],
+    ['http://a/?auth%5Btoken%5D=abc&x%3Akey=d', 'http://a/?auth%5Btoken%5D=xxxxx&x%3Akey=xxxxx'],
     ['http://a/scrape?target=redis%3A%2F%2Fme%3Apw%40db', 'http://a/scrape?target=xxxxx'],
     ['http://a/probe?target=http%3A%2F%2Fb%3A80%3Fc%3Dd', 'http://a/probe?target=http%3A%2F%2Fb%3A80%3Fc%3Dd'],
     ['http://a/?token=\\ab\\cd&e=f', 'http://a/?token=xxxxx&e=f'],

@@ -35,10 +35,11 @@ export class Secret {
 /* eslint-enable no-restricted-syntax */
 
 /** Matches names of URL parameters and labels that suggest a secret. Users choose these names, so this is a guess. */
-const SECRET_NAME = /(?:password|passphrase|secrets?|token|credentials|key|auth|authorization|cookie|sig|signature)$/i;
+const SECRET_NAME =
+  /(?:password|passphrase|secrets?|token|credentials|key|auth|authorization|cookie|sig|signature)(?:\]|%5D)?$/i;
 const PASSWORD = /(:\/\/[^\s/@:"']*):[^\s/"']*@/g;
 /** In JSON, a value can also end at `\"`, `\n`, or `\u0026`, which is how Go writes `&`. */
-const PARAMETER = /((?:[?&]|\\u0026)[\w.-]*)=((?:[^\s&#"',?\\]|\\(?!u0026)[^\s&"n]){1,16384})/g;
+const PARAMETER = /((?:[?&]|\\u0026)[\w.%-]*)=((?:[^\s&#"',?\\]|\\(?!u0026)[^\s&"n]){1,16384})/g;
 
 /**
  * Hides passwords and secret parameters of all URLs in a text. If the text is JSON, it stays valid. Source: Go
@@ -61,7 +62,7 @@ function hideParameters(text: string, isSecret: (name: string, value: string) =>
   return text.replace(PASSWORD, '$1:xxxxx@').replace(PARAMETER, hide);
 }
 
-/** Returns whether a parameter or label name suggests a secret, such as `api_key` or `password`. */
+/** Returns whether a parameter or label name suggests a secret, such as `api_key` or `auth[token]`. */
 export function isSecretName(name: string): boolean {
   return SECRET_NAME.test(name);
 }

@@ -17,14 +17,15 @@ describe('hideTargetSecrets', () => {
 });
 
 describe('hideWarningSecretsInStream', () => {
-  const data = { instance: 'http://é/?key=label' };
+  const data = { instance: 'http://é/?key=label', warnings: 'a label' };
   const warnings = ['a ["b"]', 'remote_read: Post "http://db/read?token=abc": EOF'];
 
   it.each([
-    ['after', { data, warnings }],
-    ['before', { warnings, data }],
-  ])('changes only the warnings %s the data, wherever the chunks end', async (_, response) => {
-    const bytes = Buffer.from(JSON.stringify(response));
+    ['after', { data, warnings }, 0],
+    ['before', { warnings, data }, 0],
+    ['indented after', { data, warnings }, 2],
+  ])('changes only the warnings %s the data, wherever the chunks end', async (_, response, indent) => {
+    const bytes = Buffer.from(JSON.stringify(response, null, indent));
     const chunks = Readable.from(Array.from(bytes, (byte) => Buffer.of(byte)));
     expect(await text(hideWarningSecretsInStream(chunks))).toBe(bytes.toString().replace('abc', 'xxxxx'));
   });

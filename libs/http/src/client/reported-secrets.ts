@@ -23,8 +23,8 @@ export function* hideTargetSecrets(body: string): Sliced<string> {
 }
 
 /** The start of a response's warnings. It cannot occur inside a JSON string, where quotes are escaped. */
-const WARNINGS_START = '"warnings":[';
-const WARNINGS = /^"warnings":\[(?:"[^"\\]*(?:\\.[^"\\]*)*",?)*/;
+const WARNINGS_START = '"warnings":';
+const WARNINGS = /"warnings":\s*\[(?:\s*"[^"\\]*(?:\\.[^"\\]*)*",?)*/g;
 
 /** The most that `hideWarningSecretsInStream` holds back. Warnings beyond this size pass unchanged. */
 const MAX_WARNINGS_BYTES = 1024 * 1024;
@@ -34,8 +34,7 @@ const MAX_WARNINGS_BYTES = 1024 * 1024;
  * neither parsed nor changed.
  */
 export function hideWarningSecrets(body: string): string {
-  const start = body.lastIndexOf(WARNINGS_START);
-  return start === -1 ? body : body.slice(0, start) + body.slice(start).replace(WARNINGS, hideUrlSecrets);
+  return body.replace(WARNINGS, hideUrlSecrets);
 }
 
 /** Like `hideWarningSecrets`, for a response that may be too large to keep in memory. */
@@ -45,7 +44,7 @@ export async function* hideWarningSecretsInStream(chunks: AsyncIterable<Buffer>)
   let held = Buffer.alloc(0);
   for await (const chunk of chunks) {
     const bytes = Buffer.concat([held, chunk]);
-    const start = bytes.indexOf(WARNINGS_START);
+    const start = bytes.lastIndexOf(WARNINGS_START);
     const isInWarnings = start !== -1 && bytes.length - start <= MAX_WARNINGS_BYTES;
     // The last few bytes could be the first half of `WARNINGS_START`.
     const end = isInWarnings ? start : Math.max(0, bytes.length - WARNINGS_START.length);
