@@ -84,6 +84,8 @@ export class Expansion implements PrometheusInputs {
   private readonly exceeded = new Map<ActionTemplate, { count: number; text: string }>();
   /** Error of the first template that failed. */
   failure: string | null = null;
+  /** The first error that is a mistake in Tocsin rather than in a template. */
+  bug: unknown;
   /** False if the current template uses a value that changes with time. */
   private isCacheable = true;
 
@@ -152,6 +154,7 @@ export class Expansion implements PrometheusInputs {
     const result = runTemplate(template, this.context.alert, data, this, budget);
     this.stepsLeft -= budget.spent;
     if (result.ok) return result.text;
+    this.bug ??= result.error.bug;
     const text = this.failed(result.error.message);
     if (result.error.reason.startsWith('exceeded ')) {
       this.exceeded.set(template, { count: (exceeded?.count ?? 0) + 1, text });

@@ -1,7 +1,7 @@
 import { runToCompletion } from '@tocsin/common/time/slices';
 import { NO_DATA } from '@tocsin/labels/alert';
 import type { Labels } from '@tocsin/labels/label-set';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { vector as result } from '../datasource/fake-datasource';
 import { NO_QUERY_RESULTS } from '../rules/expansion';
 import { aRule } from '../testing/a-rule-group';
@@ -56,6 +56,17 @@ describe('advanceRule', () => {
     expect([...second.state.values()]).toMatchObject([
       { value: 7, annotations: { text: '7' }, state: { phase: 'firing' } },
     ]);
+  });
+
+  it('still fires if a template function has a bug, and returns the bug for the log', () => {
+    const rule = aRule({ annotations: { text: '{{ $labels.host | toUpper }}' } });
+    const bug = new TypeError('planted');
+    const upper = vi.spyOn(String.prototype, 'toUpperCase').mockImplementationOnce(() => {
+      throw bug;
+    });
+    onTestFinished(() => upper.mockRestore());
+    const { state, templateBug } = advanceRule(rule, NO_ALERTS, result({ host: 'a' }), at(0));
+    expect([state.size, templateBug]).toEqual([1, bug]);
   });
 
   it('uses the error of a label template as the value of the label', () => {

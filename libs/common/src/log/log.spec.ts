@@ -78,6 +78,7 @@ describe('an error in the log', () => {
       new Error('a', { cause: createBug() }),
       /stack="Error\\nat .*caused by TypeError\\nat createBug /,
     ],
+    ['a bug with a cause', new TypeError('a', { cause: refused }), /stack="TypeError\\nat .*caused by Error\\nat /],
   ])('has a stack for %s', (_, err, stack) => {
     expect(lines({}, (log) => log.error('m', { err }))[0]).toMatch(stack);
     expect(lines({}, (log) => createFailureLog(log).failed('m', err))[0]).toMatch(stack);

@@ -31,13 +31,14 @@ export class UnexpectedError extends Error {
 /** `SyntaxError` is missing, because `JSON.parse` throws it for bad input. */
 const BUG_CLASSES = [TypeError, RangeError, ReferenceError, URIError, UnexpectedError];
 
-/**
- * Returns whether an error points to a mistake in the code. Its innermost cause decides, because `fetch` wraps even a
- * refused connection in a `TypeError`.
- */
+/** `fetch` wraps even a refused connection in a `TypeError` with this message. */
+const FETCH_FAILED = 'fetch failed';
+
+/** Returns whether an error or one of its causes points to a mistake in the code. */
 export function isBug(error: unknown): boolean {
-  const rootCause = listCauses(error).findLast((cause) => cause instanceof Error);
-  return BUG_CLASSES.some((type) => rootCause instanceof type);
+  return listCauses(error).some((cause) =>
+    BUG_CLASSES.some((type) => cause instanceof type && cause.message !== FETCH_FAILED),
+  );
 }
 
 /**

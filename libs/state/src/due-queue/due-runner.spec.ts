@@ -1,4 +1,4 @@
-import { nullLog } from '@tocsin/common/log/log';
+import { createLog, nullLog } from '@tocsin/common/log/log';
 import { AdjustableClock } from '@tocsin/common/testing/adjustable-clock';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -168,6 +168,18 @@ describe('DueRunner', () => {
     await clock.advance(LEASE);
     expect(handed.map(({ at }) => at)).toEqual([0, LEASE]);
     expect(handed[1]?.claims[0]?.unfinished).toBe(1);
+  });
+
+  it.each([
+    [new Error('a broken invariant'), ['partition', 'id', 'err', 'stack']],
+    [new Error('Command timed out'), ['err']],
+  ])('logs %s with the fields %j', async (error, names) => {
+    await arm('x', 0);
+    const logged: string[][] = [];
+    const log = createLog((_level, _message, fields) => logged.push(Object.keys(fields)));
+    start({ handle: () => Promise.reject(error), log });
+    await clock.advance(0);
+    expect(logged).toEqual([names]);
   });
 
   it('survives a handler that throws synchronously', async () => {

@@ -1,7 +1,6 @@
-import { getErrorCode } from '@tocsin/common/errors/error-code';
-import { describeRedisProblem } from '@tocsin/common/errors/redis-unreachable';
+import { isStorageFailure } from '@tocsin/common/errors/storage-failure';
 import { type Log, type LogFields, createLoggedAttempt, createFailureLog } from '@tocsin/common/log/log';
-import { formatStack, isBug } from '@tocsin/common/log/stack';
+import { formatStack } from '@tocsin/common/log/stack';
 import { type Backoff, getBackoffMs } from '@tocsin/common/time/backoff';
 import { type Clock, type Timer, getMsUntilNextSecond } from '@tocsin/common/time/clock';
 import { MAX_AHEAD_MS } from '@tocsin/common/time/set-back';
@@ -263,11 +262,6 @@ export class DueRunner {
     const failed = leases.length === 1 ? leases[0] : leases.find((lease) => lease.isAbandoned);
     log.error(WORK_FAILED, { ...(failed && toLogFields(failed)), err: error, stack: formatStack(error) });
   }
-}
-
-/** Returns whether Redis or the disk has failed, which is the only error that a handler is expected to throw. */
-function isStorageFailure(error: unknown): boolean {
-  return describeRedisProblem(error) !== null || (getErrorCode(error) !== '' && !isBug(error));
 }
 
 function isPoison({ unfinished }: Claim): boolean {

@@ -7,8 +7,8 @@ import { hasName, HbsHtml, isEmpty, MAX_LENGTH, toText } from './hbs-values';
 /** An error in a Handlebars template. Its message starts with the position. */
 class HbsTemplateError extends Error {
   /** `place` is `LINE:COLUMN`, or `NAME:LINE:COLUMN` in a partial. */
-  constructor(place: string, reason: string) {
-    super(`handlebars:${place}: ${reason}`);
+  constructor(place: string, reason: string, options?: ErrorOptions) {
+    super(`handlebars:${place}: ${reason}`, options);
   }
 }
 
@@ -187,7 +187,7 @@ function applyHelper(
   try {
     return helper.apply(hash, values);
   } catch (error) {
-    throw new HbsTemplateError(place, error instanceof Error ? error.message : String(error));
+    throw new HbsTemplateError(place, error instanceof Error ? error.message : String(error), { cause: error });
   }
 }
 

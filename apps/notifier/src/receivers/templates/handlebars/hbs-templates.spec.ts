@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Notification } from '../../integration';
 import { aNotification, aNotifiedAlert } from '../../integration.contract';
 import { getBuiltInTemplates } from '../go-templates';
@@ -20,6 +20,27 @@ const toText = (source: string, options?: Options): string => {
   const rendered = run(source, options);
   return rendered.ok ? rendered.text : `failed: ${rendered.error}`;
 };
+
+describe('a bug in a template function', () => {
+  it.each([
+    [
+      'Handlebars',
+      new HbsTemplates([{ name: 'loop', text: '{{> loop}}' }], () => NOW),
+      '{{upper "marked"}}',
+      '{{> loop}}',
+    ],
+    ['Go', getBuiltInTemplates().go, '{{ toUpper "marked" }}', '{{ match "(" "a" }}'],
+  ])('is kept for the log in %s, unlike a mistake in the template', (_, templates, source, mistake) => {
+    const rendering = templates.of(new NotificationFacts(aNotification(), 'team', 'http://tocsin.test'));
+    const upper = vi.spyOn(String.prototype, 'toUpperCase').mockImplementation(function (this: string) {
+      if (this === 'marked') throw new TypeError('planted');
+      return this.toLocaleUpperCase('en');
+    });
+    onTestFinished(() => upper.mockRestore());
+    expect(Object.keys(rendering.text(source))).toEqual(['ok', 'error', 'bug']);
+    expect(Object.keys(rendering.text(mistake))).toEqual(['ok', 'error']);
+  });
+});
 
 describe('HbsTemplates', () => {
   it.each([

@@ -154,7 +154,9 @@ export class HbsTemplates implements Templates {
       if (text.length <= MAX_LENGTH) return { ok: true, text };
       return toFailure(`handlebars: exceeded ${MAX_LENGTH} characters`);
     } catch (error) {
-      return toRenderFailure(hbsErrorText(error, '', source, HELPER_NAMES), error);
+      const reason = hbsErrorText(error, '', source, HELPER_NAMES);
+      // A template that calls itself overflows the stack, which isn't a bug in Tocsin.
+      return error instanceof RangeError ? toFailure(reason) : toRenderFailure(reason, error);
     }
   }
 
