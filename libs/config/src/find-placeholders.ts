@@ -11,12 +11,6 @@ import { getSourceText, type YamlDocument, type YamlFinding, type YamlNode, type
  */
 type Unreplaced = 'everywhere' | 'nowhere';
 
-/** A value that looks unfinished. */
-interface Placeholder extends YamlFinding {
-  /** Set if the value stands in for a secret. */
-  readonly isSecret?: true;
-}
-
 /**
  * Finds secrets that still hold a placeholder such as `<your-token>` or `changeme`, unexpanded variables, and values
  * that YAML reads as comments. The messages never contain secrets.
@@ -25,9 +19,9 @@ export function* findPlaceholders(
   decoder: Decoder<unknown>,
   document: YamlDocument,
   variables: Unreplaced,
-): Sliced<Placeholder[]> {
+): Sliced<YamlFinding[]> {
   // Keyed by YAML node, so that a value that several aliases refer to is reported only once.
-  const found = new Map<YamlNode | number, Placeholder>();
+  const found = new Map<YamlNode | number, YamlFinding>();
   for (const { place, isText, isSecret } of walkScalars(decoder, document.root, document)) {
     if (!isText) continue;
     yield;
@@ -39,8 +33,7 @@ export function* findPlaceholders(
         : null;
     if (message === null || found.has(node ?? offset)) continue;
     const key = path.findLast((step) => typeof step === 'string') ?? '';
-    const finding = { ...document.position(offset), path, message: `${quote(String(key))} ${message}` };
-    found.set(node ?? offset, isSecret ? { ...finding, isSecret } : finding);
+    found.set(node ?? offset, { ...document.position(offset), path, message: `${quote(String(key))} ${message}` });
   }
   return [...found.values()];
 }

@@ -36,10 +36,7 @@ describe('checkLint', () => {
     [{ email_configs: [{ ...EMAIL, to: 'ops' }] }, 1],
     [{ email_configs: [{ ...EMAIL, to: 'a@mail.test; b@mail.test' }] }, 0],
     [{ webhook_configs: [{ url: 'https://hooks.slack.com/services/T/B/x' }] }, 1],
-    [{ pagerduty_configs: [{ routing_key: '${KEY}' }] }, 1],
-    [{ pagerduty_configs: [{ routing_key: 'abc', description: '${TEXT}' }] }, 0],
-    [{ email_configs: [{ ...EMAIL, auth_username: 'me' }] }, 1, { smtp_auth_password: 'changeme' }],
-    [{ webhook_configs: [{ url: URL }] }, 0, { smtp_auth_password: 'changeme' }],
+    [{ email_configs: [{ ...EMAIL, auth_username: 'me' }] }, 0, { smtp_auth_password: 'changeme' }],
   ])('finds in %j %i problems, but only if the receiver is in use', async (settings, count, global) => {
     expect(checkLint(await load(settings, 'ops', global), '')).toHaveLength(count);
     expect(checkLint(await load(settings, 'nobody', global), '')).toEqual([]);

@@ -2,10 +2,9 @@ import type { SetupProblem } from '@tocsin/api/health';
 import { unique } from '@tocsin/common/collections';
 import { formatCount } from '@tocsin/common/format-count';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
-import { formatFinding, type YamlPath } from '@tocsin/config/yaml-document';
+import { formatFinding } from '@tocsin/config/yaml-document';
 import { checkLossySettings, describeCorrection } from '@tocsin/state/instance/member-report';
 import type { LintFinding, NotifierConfig } from '../../../config/notifier-config';
-import { listUsedReceivers } from '../../../config/used-receivers';
 import { formatNames } from '../check-result';
 import type { SecretFile } from './secret-files';
 
@@ -63,24 +62,10 @@ const NO_INTEGRATIONS: SetupProblem = {
 };
 
 /** Reports the lint warnings that mean that a notification can't be sent. */
-export function checkLint(config: NotifierConfig, configFile: string): SetupProblem[] {
-  const { lint } = config;
+export function checkLint({ lint }: NotifierConfig, configFile: string): SetupProblem[] {
   if (lint.some(({ code }) => code === 'no-one-notified')) return [NO_INTEGRATIONS];
-  const lossy = lint.filter(({ code, path, losesAlerts, isSecret }) => {
-    if (isSecret) return isUsedByReceiver(path, config);
-    return losesAlerts || code === 'inhibit-each-other';
-  });
+  const lossy = lint.filter(({ code, losesAlerts }) => losesAlerts || code === 'inhibit-each-other');
   return checkLossySettings(lossy.map((finding) => formatFinding(configFile, finding)));
-}
-
-/** Returns whether a setting belongs to a receiver in use, or is a `global` one for its kind of integration. */
-function isUsedByReceiver([section, key]: YamlPath, config: NotifierConfig): boolean {
-  const used = listUsedReceivers(config);
-  return config.receivers.some(({ name, integrations }, at) => {
-    if (!used.has(name)) return false;
-    if (section !== 'global') return section === 'receivers' && key === at;
-    return integrations.some(({ kind }) => String(key).startsWith(kind === 'email' ? 'smtp_' : `${kind}_`));
-  });
 }
 
 /** Prometheus gives an alert four minutes, so this warns well before alerts have ended when they arrive. */
