@@ -32,6 +32,18 @@ export function listsAlert(rule: AlertingRule, wanted: Labels): boolean {
   return findListedAlert(rule.alerts, wanted) !== undefined;
 }
 
+/** Returns whether the rule lists the alert, and has the expression in the alert's link. vmalert's links have none. */
+export function isSourceRule(rule: AlertingRule, labels: Labels, generatorURL: string): boolean {
+  const expr = extractExpression(generatorURL);
+  return (expr === '' || rule.query === expr) && listsAlert(rule, labels);
+}
+
+/** Returns the PromQL expression in an alert's `generatorURL`, or ''. Source: Prometheus's `/graph?g0.expr=` links. */
+export function extractExpression(generatorURL: string): string {
+  if (!/^\s*https?:\/\//i.test(generatorURL) || !URL.canParse(generatorURL)) return '';
+  return new URL(generatorURL).searchParams.get('g0.expr') ?? '';
+}
+
 /** Finds the one among a rule's alerts that is sent with exactly these labels. */
 export function findListedAlert<Listed extends RuleAlert>(
   alerts: readonly Listed[] | null,

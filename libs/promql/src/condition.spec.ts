@@ -1,3 +1,4 @@
+import type { Labels } from '@tocsin/api/labels';
 import { describe, expect, it } from 'vitest';
 import { parseCondition, restrictToSeries, findAlertSeries } from './condition';
 
@@ -21,12 +22,19 @@ describe('toCondition', () => {
 });
 
 describe('findAlertSeries', () => {
-  it('finds the series whose labels the alert has', () => {
-    const result = ['a', 'b'].map((node) => ({ metric: { __name__: 'up', node } }));
-    const alert = { alertname: 'Down', severity: 'critical', node: 'b' };
-    expect(findAlertSeries({ resultType: 'vector', result }, alert)).toEqual({ node: 'b' });
-    expect(findAlertSeries({ resultType: 'vector', result }, { node: 'c' })).toBeNull();
-    expect(findAlertSeries({ resultType: 'scalar', result: [0, '1'] }, alert)).toBeNull();
+  const alert = { alertname: 'Down', node: 'b', disk: 'x' };
+
+  it.each<[what: string, series: Labels[], ruleLabels: Labels, index: number | null]>([
+    ['the series whose labels the alert has', [{ node: 'a' }, { __name__: 'up', node: 'b' }], {}, 1],
+    ['nothing among other series', [{ node: 'a' }, { node: 'b', zone: 'eu' }], {}, null],
+    ['the series, and not a total with fewer labels', [{}, { node: 'b' }, { node: 'b', disk: 'x' }], {}, 2],
+    ['a series whose label the rule replaces', [{ node: 'b', disk: 'y' }], { disk: 'x' }, 0],
+    ['the series with a fixed label of the rule', [{ disk: 'y' }, { disk: 'x' }], { disk: 'x' }, 1],
+    ['the series with a label that the rule copies', [{ node: 'a' }, { node: 'b' }], { node: '{{ $labels.node }}' }, 1],
+    ['nothing if only a computed label differs', [{ node: 'a' }, { node: 'b' }], { node: '{{ $value }}' }, null],
+  ])('finds %s', (_, series, ruleLabels, index) => {
+    const all = series.map((metric, at) => ({ metric, at }));
+    expect(findAlertSeries(all, alert, ruleLabels)?.at ?? null).toBe(index);
   });
 });
 

@@ -1,5 +1,6 @@
-import type { InstantQueryData } from '@tocsin/api/queries';
 import type { Labels } from '@tocsin/api/labels';
+import { countIf } from '@tocsin/common/collections';
+import { filterEntries } from '@tocsin/common/records';
 import type { ComparisonOperator, Expression } from './ast';
 import { isComparison } from './expressions';
 import { ALL_FEATURES } from './features';
@@ -24,6 +25,16 @@ export interface Comparison {
   readonly operator: ComparisonOperator;
   readonly threshold: number;
 }
+
+/** What goes between "Fires" and the threshold. */
+export const OPERATOR_WORDS = {
+  '>': 'above',
+  '>=': 'at or above',
+  '<': 'below',
+  '<=': 'at or below',
+  '==': 'at',
+  '!=': 'unless it is',
+};
 
 /** Returns the comparison of an alerting expression, such as `> 5` for `5 < a`. Null unless it has exactly one. */
 export function findComparison(expr: string): Comparison | null {
@@ -76,20 +87,40 @@ function evaluateConstant(node: Expression): number | null {
 }
 
 /**
- * Returns the labels of the series that caused an alert, which are a subset of the alert's labels. Null if there is
- * none.
+ * Finds the series that caused an alert: the one that has the most of the alert's labels, and contradicts none.
+ * `ruleLabels` are the templates with which the rule replaces labels. Null if no series fits, or several fit equally.
  */
-export function findAlertSeries(data: InstantQueryData, alert: Labels): Labels | null {
-  if (data.resultType !== 'vector') return null;
-  for (const { metric } of data.result) {
-    const { __name__: _, ...labels } = metric;
-    if (Object.entries(labels).every(([name, value]) => alert[name] === value)) return labels;
-  }
-  return null;
+export function findAlertSeries<Series extends { readonly metric: Labels }>(
+  all: readonly Series[],
+  alert: Labels,
+  ruleLabels: Labels,
+): Series | null {
+  const fixed = Object.entries(ruleLabels).filter(([, template]) => !template.includes('{{'));
+  const candidates = all.flatMap((series) => {
+    const kept = Object.entries(pickKeptLabels(series.metric, ruleLabels));
+    if (kept.some(([name, value]) => alert[name] !== value)) return [];
+    // Thanos reports each server's external labels as labels of its rules, so they can tell series apart.
+    const fixedCount = countIf(fixed, ([name, value]) => series.metric[name] === value);
+    return [{ series, keptCount: kept.length, fixedCount }];
+  });
+  const [best, second] = candidates.sort((a, b) => b.keptCount - a.keptCount || b.fixedCount - a.fixedCount);
+  if (best === undefined) return null;
+  return best.keptCount === second?.keptCount && best.fixedCount === second.fixedCount ? null : best.series;
 }
 
-/** Returns an expression that selects only the series of `expr` that have these labels. */
-export function restrictToSeries(expr: string, labels: Labels): string {
+/** Matches a template that only copies a label, and captures the label's name. */
+const COPIED_LABEL = /^\{\{-? *(?:\$labels|\.Labels)\.(\w+) *-?\}\}$/;
+
+/** Returns the labels of a series that its alert has unchanged, because the rule doesn't replace them. */
+export function pickKeptLabels(series: Labels, ruleLabels: Labels): Labels {
+  return filterEntries(series, (name) => {
+    if (name === '__name__' || name === 'alertname') return false;
+    return !Object.hasOwn(ruleLabels, name) || COPIED_LABEL.exec(ruleLabels[name] ?? '')?.[1] === name;
+  });
+}
+
+/** Returns an expression that selects only the series of `expr` that have these labels, apart from a name. */
+export function restrictToSeries(expr: string, { __name__: _, ...labels }: Labels): string {
   const names = Object.keys(labels).map((name) => (/^[a-z_]\w*$/i.test(name) ? name : JSON.stringify(name)));
   const series = Object.entries(labels).reduce(
     (vector, [name, value]) =>

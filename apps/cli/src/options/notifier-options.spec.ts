@@ -37,6 +37,7 @@ describe('readNotifierOptions', () => {
       perAlertnameLimit: null,
       dispatchStartDelayMs: 0,
       restartTimersOnReload: false,
+      hasTrends: true,
       webTimeoutMs: null,
       webConfigFile: null,
       accessFile: null,
@@ -62,6 +63,7 @@ describe('readNotifierOptions', () => {
     ['--web.config.file=web.yml', { webConfigFile: 'web.yml' }],
     ['--web.enable-mcp', { isMcpEnabled: true }],
     ['--web.allowed-origins=http://a,https://b:1', { allowedOrigins: ['http://a', 'https://b:1'] }],
+    ['--no-notification.trends', { hasTrends: false }],
     ['--dispatch.restart-timers-on-reload', { restartTimersOnReload: true }],
   ])('reads %s', (flag, options) => expect(notifier(flag)).toMatchObject(options));
 

@@ -3,6 +3,7 @@ import { buildIntegration, IntegrationRegistry, loadEngines } from '../receivers
 import { importSender } from '../receivers/integration-kinds';
 import { toSectionKey } from '../receivers/receiver.schema';
 import type { OutgoingContext } from '../receivers/sending/sender';
+import { showsTrend } from '../receivers/shows-trend';
 import { type Integration, integrationKey } from '../receivers/integration';
 import type { NotifierConfig } from './notifier-config';
 import { listUsedReceivers } from './used-receivers';
@@ -27,11 +28,15 @@ export async function buildIntegrations(
   const unusable = new Map<string, string>();
   for (const { name, integrations } of config.receivers) {
     for (const integration of integrations) {
-      const context = { ...outgoing, ...(await loadEngines(integration, config, config.people.includes(name))) };
+      const isForPerson = config.people.includes(name);
+      const context = { ...outgoing, ...(await loadEngines(integration, config, isForPerson)) };
       const { kind, index } = integration;
       const sender = await importSender(kind);
       try {
-        built.push(buildIntegration(name, integration, context, sender));
+        built.push({
+          ...buildIntegration(name, integration, context, sender),
+          showsTrend: showsTrend(integration, config, isForPerson),
+        });
       } catch (error) {
         const { message } = error as Error;
         unusable.set(integrationKey(name, kind, index), message);

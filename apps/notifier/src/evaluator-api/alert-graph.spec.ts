@@ -38,12 +38,16 @@ function loadGraph(...urls: string[]) {
   const evaluator = new EvaluatorClient({ evaluator: () => urls }, { userAgent: 'test', clock, environment: {} });
   onTestFinished(() => evaluator.close());
   const labels = { alertname: 'Disk', instance: 'db1', cluster: 'eu' };
-  return new DatasourceClient(evaluator, clock).loadAlertGraph({ labels, startsAtMs: clock.nowMs() });
+  return new DatasourceClient(evaluator, clock).loadAlertGraph({ labels, generatorURL: '', startsAtMs: clock.nowMs() });
 }
 
 describe("the acknowledgement screen's graph", () => {
   it('shows the series of a relabeled alert', async () => {
     expect(await loadGraph(await startPrometheus('eu'))).toMatchObject({ points: [[1_000, 85]], thresholds: [80] });
+  });
+
+  it('comes from the second server if the first is down', async () => {
+    expect(await loadGraph(await startPrometheus('eu', '/api/v1/rules'), await startPrometheus('eu'))).not.toBeNull();
   });
 
   it("doesn't take its values from another server", async () => {

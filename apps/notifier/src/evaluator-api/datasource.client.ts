@@ -1,6 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import { clamp } from '@tocsin/common/order';
-import { findListedAlert, listsAlert } from '@tocsin/api/alert-origin';
+import { findListedAlert, isSourceRule } from '@tocsin/api/alert-origin';
 import { isLate, type LastPush } from '@tocsin/api/pushes';
 import type { InstantQueryData, RangeQueryData } from '@tocsin/api/queries';
 import type { Omissions } from '@tocsin/api/reloads';
@@ -9,8 +9,10 @@ import { Clock } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { DAY_MS, HOUR_MS } from '@tocsin/common/time/units';
 import { encodeLabelName } from '@tocsin/http/server/path-segment';
-import { type Labels, readAlertName } from '@tocsin/labels/label-set';
-import { parseCondition, restrictToSeries, findAlertSeries } from '@tocsin/promql/condition';
+import { chooseValueFormat, type FormatValue } from '@tocsin/go-template/value-format';
+import type { Alert } from '@tocsin/labels/alert';
+import { formatLabelSet, type Labels, readAlertName } from '@tocsin/labels/label-set';
+import { parseCondition, pickKeptLabels, restrictToSeries, findAlertSeries } from '@tocsin/promql/condition';
 import { printExpression } from '@tocsin/promql/print-expression';
 import { checkRuleData } from './check-rule-data.service';
 import { EvaluatorClient, loadData } from './evaluator.client';
@@ -47,13 +49,23 @@ export interface AlertGraph extends QueryRange {
   /** Never empty. */
   readonly points: readonly (readonly [atMs: number, value: number])[];
   readonly thresholds: readonly number[];
+  /** Formats a value in the rule's unit. */
+  readonly format: FormatValue;
 }
 
-/**
- * The timeout of each of the three requests for an alert's graph. It is short because the graph is optional, and
- * shouldn't delay the screen that shows it.
- */
-const GRAPH_TIMEOUT_MS = 1_000;
+type GraphedAlert = Pick<Alert, 'labels' | 'generatorURL'>;
+
+/** Where an alert comes from. */
+interface AlertSource {
+  /** The server that lists the alert. Another one may have different series with the same labels. */
+  readonly server: Evaluator;
+  readonly rule: EvaluatedRule;
+  /** The alert's labels before external labels and relabeling. */
+  readonly labels: Labels;
+}
+
+/** The time for all requests for a graph. It is short because the graph shouldn't delay the screen that shows it. */
+const GRAPH_TIMEOUT_MS = 2_000;
 
 /** There is no evaluator, or it runs no queries, like vmalert. */
 class NoDatasourceError extends Error {}
@@ -117,33 +129,68 @@ export class DatasourceClient {
     return this.pushes.all;
   }
 
-  /**
-   * Returns the recent values behind an alert. Null if they don't arrive in time, or if the alert doesn't come from our
-   * evaluator, whose datasource might then have unrelated metrics.
-   */
-  async loadAlertGraph({ labels, startsAtMs }: { labels: Labels; startsAtMs: number }): Promise<AlertGraph | null> {
+  /** Returns the graph for a confirmation screen. Null if the alert has none, or if it doesn't arrive in time. */
+  async loadAlertGraph(alert: GraphedAlert & Pick<Alert, 'startsAtMs'>): Promise<AlertGraph | null> {
     const endMs = this.clock.nowMs();
-    const rangeMs = clamp(Math.ceil((2 * (endMs - startsAtMs)) / HOUR_MS), 1, 24) * HOUR_MS;
+    const rangeMs = clamp(Math.ceil((2 * (endMs - alert.startsAtMs)) / HOUR_MS), 1, 24) * HOUR_MS;
     const range = { startMs: endMs - rangeMs, endMs, stepMs: rangeMs / 120 };
-    // The values must come from the server that lists the alert.
-    const server = this.evaluator.pin();
+    const deadlineMs = endMs + GRAPH_TIMEOUT_MS;
     try {
-      const rules = await server.get(buildRulesPath(readAlertName(labels), labels), GRAPH_TIMEOUT_MS);
-      const lookup = readRules(rules, labels);
-      const rule = lookup.kind === 'rules' ? lookup.rules.find((one) => listsAlert(one, labels)) : undefined;
-      if (rule === undefined || rule.datasourceType === 'vlogs') return null;
-      const expr = rule.query;
-      const { measured, thresholds } = parseCondition(expr);
-      const firing = await this.ask<InstantQueryData>('query', { query: expr }, GRAPH_TIMEOUT_MS, server);
-      const own = findAlertSeries(firing, findListedAlert(rule.alerts, labels)?.evaluatedLabels ?? labels);
-      if (own === null) return null;
-      const { result } = await this.queryRange(restrictToSeries(measured, own), range, GRAPH_TIMEOUT_MS, server);
-      const all = (result[0]?.values ?? []).map(([time, value]) => [time * 1_000, Number(value)] as const);
-      const points = all.filter(([, value]) => Number.isFinite(value));
-      return points.length === 0 ? null : { points, thresholds, ...range };
+      const source = await this.findAlertSource(alert, deadlineMs);
+      return source && (await this.queryAlertGraph(source, range, deadlineMs));
     } catch {
       return null;
     }
+  }
+
+  /**
+   * Finds the PromQL rule of a firing alert. Null if the alert doesn't come from our evaluator, whose datasource might
+   * then have unrelated metrics. Throws if the request fails.
+   */
+  async findAlertSource({ labels, generatorURL }: GraphedAlert, deadlineMs: number): Promise<AlertSource | null> {
+    const path = buildRulesPath(readAlertName(labels), labels);
+    const { response, server } = await this.evaluator.getWithServer(path, this.getRemainingMs(deadlineMs));
+    const lookup = readRules(response, labels);
+    if (lookup.kind === 'failed') throw new Error(lookup.reason);
+    if (lookup.kind !== 'rules') return null;
+    const [rule, ...others] = lookup.rules.filter((one) => isSourceRule(one, labels, generatorURL));
+    if (rule === undefined || rule.datasourceType === 'vlogs') return null;
+    if (others.some(({ query }) => query !== rule.query)) return null;
+    return { server, rule, labels: findListedAlert(rule.alerts, labels)?.evaluatedLabels ?? labels };
+  }
+
+  /**
+   * Queries the values behind an alert, with one instant and one range query. Null if the server runs no queries, or if
+   * it isn't certain which series is the alert's. Throws if a query fails.
+   */
+  async queryAlertGraph(source: AlertSource, range: QueryRange, deadlineMs: number): Promise<AlertGraph | null> {
+    const { server, rule, labels } = source;
+    const params = { query: rule.query, time: `${range.endMs / 1_000}` };
+    try {
+      const firing = await this.ask<InstantQueryData>('query', params, this.getRemainingMs(deadlineMs), server);
+      const current = firing.resultType === 'vector' ? findAlertSeries(firing.result, labels, rule.labels) : null;
+      if (current?.value === undefined) return null;
+
+      // The alert's series may have just stopped firing, so the choice must also hold among those that don't fire.
+      const { measured, thresholds } = parseCondition(rule.query);
+      const query = restrictToSeries(measured, pickKeptLabels(current.metric, rule.labels));
+      const { result } = await this.queryRange(query, range, this.getRemainingMs(deadlineMs), server);
+      const history = findAlertSeries(result, labels, rule.labels);
+      if (history === null || !isSameSeries(history.metric, current.metric)) return null;
+
+      const points = toPoints(history.values ?? [], current.value);
+      return points.length === 0 ? null : { points, thresholds, format: chooseValueFormat(rule.annotations), ...range };
+    } catch (error) {
+      if (error instanceof NoDatasourceError) return null;
+      throw error;
+    }
+  }
+
+  /** Throws if the deadline has passed. */
+  private getRemainingMs(deadlineMs: number): number {
+    const remainingMs = deadlineMs - this.clock.nowMs();
+    if (remainingMs <= 0) throw new Error('the evaluator did not respond in time');
+    return remainingMs;
   }
 
   private queryRange(
@@ -162,7 +209,8 @@ export class DatasourceClient {
     timeoutMs: number,
     server: Evaluator = this.evaluator,
   ): Promise<Data> {
-    const search = new URLSearchParams({ ...params, timeout: `${timeoutMs / 1_000}s` });
+    // Prometheus rejects a duration with a fraction.
+    const search = new URLSearchParams({ ...params, timeout: `${Math.ceil(timeoutMs / 1_000)}s` });
     const parsed = readResponseData<Data>(await server.get(`api/v1/${path}?${search}`, timeoutMs));
     if (parsed.kind === 'no evaluator') throw new NoDatasourceError();
     if (parsed.kind === 'failed') throw new Error(parsed.reason);
@@ -190,6 +238,19 @@ export class DatasourceClient {
       value === undefined ? [] : [{ labels, value: Number(value[1].replace('Inf', 'Infinity')) }],
     );
   }
+}
+
+function isSameSeries(a: Labels, b: Labels): boolean {
+  return formatLabelSet({ ...a, __name__: '' }) === formatLabelSet({ ...b, __name__: '' });
+}
+
+type Sample = readonly [seconds: number, value: string];
+
+/** Ends the points with the current value, because a datasource that aligns ranges to their step can leave it out. */
+function toPoints(history: readonly Sample[], current: Sample): AlertGraph['points'] {
+  const samples = [...history.filter(([seconds]) => seconds < current[0]), current];
+  const points = samples.map(([seconds, value]) => [Math.round(seconds * 1_000), Number(value)] as const);
+  return points.filter(([, value]) => Number.isFinite(value));
 }
 
 function pushesOfLateJobs(series: readonly Series[]): readonly LastPush[] {

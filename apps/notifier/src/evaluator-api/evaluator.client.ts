@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { runInSlices } from '@tocsin/common/time/slices';
+import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { HttpClient, HttpClientOptions } from '@tocsin/http/client/http-client';
 import { DEFAULT_HTTP_CONFIG, type HttpConfig } from '@tocsin/http/client/http-config';
 import { hideTargetSecrets, hideWarningSecrets } from '@tocsin/http/client/reported-secrets';
@@ -12,10 +13,12 @@ import { type Evaluator, EVALUATOR_TIMEOUT_MS, type EvaluatorResponse, readRespo
  * configured. Any evaluator of a cluster will do, because each knows the state of all rules. The URLs may also
  * be those of Prometheus or vmalert replicas.
  */
-export type KnownEvaluator =
-  | readonly string[]
-  | { get(path: string): Promise<{ status: number; body: string }> }
-  | null;
+export type KnownEvaluator = readonly string[] | LocalEvaluator | null;
+
+interface LocalEvaluator {
+  /** Throws when `signal` aborts, which also cancels the request to the datasource. */
+  get(path: string, signal: AbortSignal): Promise<{ status: number; body: string }>;
+}
 
 /** The settings for reaching an evaluator. */
 export abstract class EvaluatorOptions {
@@ -23,6 +26,12 @@ export abstract class EvaluatorOptions {
   abstract readonly evaluator: () => KnownEvaluator;
   /** Credentials and TLS settings for the evaluators. Default: none. Source: `--evaluator.http-config-file`. */
   abstract readonly evaluatorHttp?: HttpConfig;
+}
+
+interface ServedResponse {
+  readonly response: EvaluatorResponse;
+  /** Sends further requests to the same evaluator, without failover. */
+  readonly server: Evaluator;
 }
 
 /** The default timeout, which allows for slow queries. */
@@ -47,18 +56,15 @@ export class EvaluatorClient {
 
   /** Sends a GET request. `path` is relative to the evaluator's URL, such as `api/v1/rules?type=alert`. */
   async get(path: string, timeoutMs = TIMEOUT_MS): Promise<EvaluatorResponse> {
-    const evaluator = this.options.evaluator();
-    if (evaluator === null) return { kind: 'no evaluator' };
-    if ('get' in evaluator) return { kind: 'response', ...(await evaluator.get(`/${path}`)) };
-    return this.requestWithFailover(evaluator, path, timeoutMs);
+    return (await this.getWithServer(path, timeoutMs)).response;
   }
 
-  /** Returns the evaluator that responded last, without failover, for requests whose responses must belong together. */
-  pin(): Evaluator {
+  /** Like `get`, but also returns the evaluator that responded, for requests whose responses must belong together. */
+  async getWithServer(path: string, timeoutMs: number): Promise<ServedResponse> {
     const evaluator = this.options.evaluator();
-    if (evaluator === null || 'get' in evaluator) return this;
-    const baseUrl = this.preferredUrl ?? evaluator[0];
-    return baseUrl === undefined ? this : this.getRemote(baseUrl);
+    if (evaluator === null) return { response: { kind: 'no evaluator' }, server: this };
+    if (!('get' in evaluator)) return this.requestWithFailover(evaluator, path, timeoutMs);
+    return { response: await this.requestLocally(evaluator, path, timeoutMs), server: this };
   }
 
   @OnStop('queues', 'evaluator')
@@ -66,22 +72,35 @@ export class EvaluatorClient {
     return this.http.close();
   }
 
+  /** Only queries time out, because they wait for a datasource. If this process is busy, it isn't unavailable. */
+  private async requestLocally(evaluator: LocalEvaluator, path: string, timeoutMs: number): Promise<EvaluatorResponse> {
+    const timeout = new AbortController();
+    const isQuery = path.startsWith('api/v1/query');
+    const timer = isQuery ? this.client.clock.setTimer(timeoutMs, () => timeout.abort()) : null;
+    try {
+      return { kind: 'response', ...(await evaluator.get(`/${path}`, timeout.signal)) };
+    } catch (error) {
+      if (!timeout.signal.aborted) throw error;
+      return { kind: 'failed', reason: `no response within ${formatPrometheusDuration(timeoutMs)}` };
+    } finally {
+      timer?.cancel();
+    }
+  }
+
   /** Returns the first response below 502, or else the last failure. A proxy sends 502 or 504 for a stopped server. */
-  private async requestWithFailover(
-    urls: readonly string[],
-    path: string,
-    timeoutMs: number,
-  ): Promise<EvaluatorResponse> {
+  private async requestWithFailover(urls: readonly string[], path: string, timeoutMs: number): Promise<ServedResponse> {
     const preferred = urls.filter((url) => url === this.preferredUrl);
-    let response: EvaluatorResponse = { kind: 'no evaluator' };
+    let last: ServedResponse = { response: { kind: 'no evaluator' }, server: this };
     for (const baseUrl of new Set([...preferred, ...urls])) {
-      response = await this.getRemote(baseUrl).get(path, timeoutMs);
+      const server = this.getRemote(baseUrl);
+      const response = await server.get(path, timeoutMs);
+      last = { response, server };
       if (response.kind === 'no evaluator') break;
       if (response.kind === 'failed' || response.status >= 502) continue;
       this.preferredUrl = baseUrl;
       break;
     }
-    return response;
+    return last;
   }
 
   private getRemote(baseUrl: string): Evaluator {

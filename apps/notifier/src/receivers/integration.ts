@@ -3,6 +3,7 @@ import { truncateRunes } from '@tocsin/common/text';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { OnMuted } from '../routing/route';
 import type { DeliveryLimits, DeliveryOutcome } from './delivery';
+import type { DrawnTrend } from './templates/message-trend';
 import type {
   DeliveredNotification,
   Loudness,
@@ -29,6 +30,8 @@ export interface Integration {
   readonly maxAlerts: number;
   /** True for a webhook that has not asked for acknowledgements. It is notified as if there were none. */
   readonly ignoresAcknowledgements?: boolean;
+  /** True if its messages have a place for a trend. */
+  readonly showsTrend?: boolean;
   /** Set in a shadow, where `notify` reports a delivery but sends nothing. */
   readonly isShadow?: true;
   /**
@@ -139,6 +142,8 @@ export interface Notification extends Pick<PendingContent, 'reason' | 'suppressi
    * has it at the end of `why` instead.
    */
   readonly wasSilenced?: string;
+  /** The trends that are ready for these alerts. Unlike the other fields, they can differ between attempts. */
+  readonly trendsByFingerprint?: ReadonlyMap<string, DrawnTrend>;
   /** The text of a message about the person's own shifts, such as the handoff message. It replaces the templates. */
   readonly shiftMessage?: { readonly subject: string; readonly body: string };
   /** Send the fallback message, without rendering templates: they may be why earlier attempts never finished. */

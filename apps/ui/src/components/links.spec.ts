@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { extractExpression, splitLinks, toSafeUrl } from './links';
+import { splitLinks, toSafeUrl } from './links';
 
 describe('toSafeUrl', () => {
   it.each([
@@ -12,15 +12,6 @@ describe('toSafeUrl', () => {
     ['https://', null],
     ['/etc/passwd', null],
   ])('%j: %s', (text, url) => expect(toSafeUrl(text)).toBe(url));
-});
-
-describe('extractExpression', () => {
-  it.each([
-    ['http://prometheus:9090/graph?g0.expr=up+%3D%3D+0&g0.tab=1', 'up == 0'],
-    ['http://prometheus:9090/alerts', ''],
-    ['javascript:x?g0.expr=up', ''],
-    ['', ''],
-  ])('%j: %s', (url, expr) => expect(extractExpression(url)).toBe(expr));
 });
 
 describe('splitLinks', () => {

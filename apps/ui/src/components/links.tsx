@@ -12,12 +12,6 @@ export function isInternalUrl(url: string): boolean {
   return hostname !== location.hostname && /^[\w-]+$|^127\.|\.svc(?:\.|$)/.test(hostname);
 }
 
-/** Returns the PromQL expression in an alert's `generatorURL`, or ''. Source: Prometheus's `/graph?g0.expr=` links. */
-export function extractExpression(generatorURL: string): string {
-  const url = toSafeUrl(generatorURL);
-  return url === null ? '' : (new URL(url).searchParams.get('g0.expr') ?? '');
-}
-
 interface TextPart {
   readonly text: string;
   /** Null if the part is plain text. */

@@ -29,6 +29,7 @@ export const DEFAULT_OPTIONS: Omit<NotifierOptions, 'configFile' | 'instance' | 
   egress: { refusal: () => null },
   timelineRetentionMs: 3_024_000_000,
   evaluator: () => null,
+  hasTrends: true,
   timelineMaxEntries: 200_000,
   auditRetentionMs: 400 * 86_400_000,
   redisOutageGraceMs: 30_000,

@@ -26,6 +26,7 @@ const GRAPH: AlertGraph = {
     [NOW_MS, 0.021],
   ],
   thresholds: [0.03],
+  format: String,
   startMs: NOW_MS - 3_600_000,
   endMs: NOW_MS,
   stepMs: 30_000,

@@ -10,6 +10,7 @@ import {
   type NotifyReason,
 } from '../../storage/notifications/notification-record';
 import { toTemplateData, type TemplateAlert, type TemplateData } from './go-template-data';
+import type { DrawnTrend } from './message-trend';
 import { commonPairs, NotificationFacts } from './notification-facts';
 
 /** An alert that a user supplies to preview a template or to send a test notification. */
@@ -128,6 +129,21 @@ const resolved = { endsAtMs: START_MS + 3_600_000 };
 const many = Array.from({ length: 100 }, (_, at) => alert({ labels: { ...LABELS, instance: `host-${at}:9100` } }));
 const unicode: Labels = { alertname: 'Überlauf 💾', 'ключ.name': `${HOSTILE_TEXT}\u2028\\` };
 
+const TREND: DrawnTrend = {
+  line: '▁▇ 1 → 8 in 1h',
+  first: { value: '1', atMs: START_MS - 3_600_000 },
+  last: { value: '8', atMs: START_MS },
+  startMs: START_MS - 3_600_000,
+  endMs: START_MS,
+  condition: 'above 4',
+  threshold: '4',
+  thresholdHeight: 42,
+  bars: [
+    { above: 0, below: 10, fires: false },
+    { above: 42, below: 42, fires: true },
+  ],
+};
+
 type TypicalCase = Parameters<typeof createSampleNotification>[0] & { description: string };
 
 const firingGroup: TypicalCase = {
@@ -163,6 +179,12 @@ const cases: readonly TypicalCase[] = [
     groupLabels: group,
     why: 'You are on call.',
     wasSilenced: 'Was silenced by alice',
+  },
+  {
+    description: 'an alert with a trend',
+    alerts: [alert()],
+    groupLabels: group,
+    trendsByFingerprint: new Map([[alert().fingerprint, TREND]]),
   },
 ];
 

@@ -16,10 +16,10 @@ export interface MessageEngines extends TemplateLibrary {
 /** Returns whether a setting that was left out gets Tocsin's message, in an integration that uses it. */
 export function getsMessage(
   { name, part, audience }: DefaultText,
-  { notification }: NotificationFacts,
+  isForPerson: boolean,
   { own, go }: MessageEngines,
 ): boolean {
-  if (audience === 'people' && !notification.isForPerson) return false;
+  if (audience === 'people' && !isForPerson) return false;
   const names = listCalledTemplates(name).filter((called) => !isMeantForOtherPart(called, part));
   return own.ownText?.(name) === undefined && names.every((called) => go.ownText?.(called) === undefined);
 }

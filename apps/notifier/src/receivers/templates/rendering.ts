@@ -155,7 +155,11 @@ export class Rendering {
 
   /** Returns whether the user has left a setting out, and this recipient gets Tocsin's message for it. */
   getsMessage(setting: TextSetting): boolean {
-    return typeof setting !== 'string' && this.engines !== null && getsMessage(setting, this.facts, this.engines);
+    return (
+      typeof setting !== 'string' &&
+      this.engines !== null &&
+      getsMessage(setting, this.facts.notification.isForPerson === true, this.engines)
+    );
   }
 
   /** Returns the color of Tocsin's message if the title or the body comes from it, or else the color of the state. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { toChartData, chooseRangeAround, parseRangeMs, formatShortNumber, createTimeRange } from './chart-data';
+import { toChartData, chooseRangeAround, parseRangeMs, createTimeRange } from './chart-data';
 
 describe('toChartData', () => {
   it('puts values at their times, and nothing where a series has none or cannot be drawn', () => {
@@ -18,19 +18,6 @@ describe('toChartData', () => {
       ],
     });
   });
-});
-
-describe('formatShortNumber', () => {
-  it.each([
-    [0, '0'],
-    [-0.125, '-0.125'],
-    [0.000_431_2, '0.0004312'],
-    [0.000_001_234, '1.23e-6'],
-    [999.96, '1000'],
-    [12_500, '12.5 k'],
-    [3.1e9, '3.1 G'],
-    [2e20, '2.00e+20'],
-  ])('formats %s as %s', (value, text) => expect(formatShortNumber(value)).toBe(text));
 });
 
 describe('createTimeRange', () => {

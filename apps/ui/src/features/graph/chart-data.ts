@@ -82,20 +82,3 @@ export function toChartData(series: readonly MatrixSeries[], { startMs, endMs, s
   });
   return { times: Array.from({ length }, (_, at) => (startMs + at * stepMs) / 1_000), columns };
 }
-
-/** Formats a number with four significant digits and an SI prefix: `0.125`, `12.5 k`, `3.1 G`. */
-export function formatShortNumber(value: number): string {
-  const size = Math.abs(value);
-  if (size === 0) return '0';
-  if (size < 0.00001 || size >= 1e15) return value.toExponential(2);
-  const [unit, name] = UNITS.find(([least]) => size >= least) ?? [1, ''];
-  const number = Number((value / unit).toPrecision(4));
-  return name === '' ? String(number) : `${number} ${name}`;
-}
-
-const UNITS: readonly (readonly [unit: number, name: string])[] = [
-  [1e12, 'T'],
-  [1e9, 'G'],
-  [1e6, 'M'],
-  [1e3, 'k'],
-];

@@ -1,7 +1,10 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import type { Labels } from '@tocsin/api/labels';
+import type { AlertingRule } from '@tocsin/api/rules';
+import { chooseValueFormat, type FormatValue } from '@tocsin/go-template/value-format';
 import {
   type Condition,
+  OPERATOR_WORDS,
   findComparison,
   parseCondition,
   restrictToSeries,
@@ -12,7 +15,7 @@ import { formatAddress, type Params } from '../../browser/address';
 import { navigate } from '../../browser/use-address';
 import { Loading } from '../../components/states';
 import { ClockTime, currentMs, useNow } from '../../time/times';
-import { type Period, chooseRangeAround, formatShortNumber } from './chart-data';
+import { type Period, chooseRangeAround } from './chart-data';
 import classes from './graph.module.css';
 import { LazyGraph } from './lazy-graph';
 import { queryNumber, queryAt, queryRange } from './metrics';
@@ -25,8 +28,7 @@ const HEIGHTS = { alert: 125, rule: 170 };
 const MAX_SERIES = 50;
 
 interface ConditionGraphProps {
-  /** The expression of an alerting rule. */
-  readonly expr: string;
+  readonly rule: AlertingRule;
   /** The labels of the alert whose series to draw, or null to draw all series of the rule. */
   readonly alert: Labels | null;
   /** The periods when the alert was firing. `endMs` is null if it is still firing. */
@@ -36,7 +38,9 @@ interface ConditionGraphProps {
 }
 
 /** Graphs the values that an alerting rule compares, with its threshold and the periods when it was firing. */
-export default function ConditionGraph({ expr, alert, firing, confirmSource }: ConditionGraphProps) {
+export default function ConditionGraph({ rule, alert, firing, confirmSource }: ConditionGraphProps) {
+  const expr = rule.query;
+  const format = chooseValueFormat(rule.annotations);
   const nowMs = useNow(REFRESH_MS);
   const condition = useMemo(() => parseCondition(expr), [expr]);
   const isOver = firing.length > 0 && firing.every(({ endMs }) => endMs !== null);
@@ -52,7 +56,7 @@ export default function ConditionGraph({ expr, alert, firing, confirmSource }: C
     queryFn: async ({ signal }) => {
       const ms = currentMs();
       const asked = isFixed ? range : chooseRangeAround(periodsAt(ms), ms);
-      const query = await buildGraphQuery(expr, condition, alert, isOver ? periods[0]!.startMs : asked.endMs, signal);
+      const query = await buildGraphQuery(rule, condition, alert, isOver ? periods[0]!.startMs : asked.endMs, signal);
       const result = query === null ? null : await queryRange(query, asked, signal);
       if (result === null || (await confirmSource?.(signal)) === false) return null;
       return { series: result.data.result, range: asked };
@@ -79,16 +83,25 @@ export default function ConditionGraph({ expr, alert, firing, confirmSource }: C
       {error !== null && <p className={classes.note}>The query failed: {error.message}</p>}
       {error === null && data === undefined && <Loading />}
       {data?.series.length === 0 && <p className={classes.note}>No data in this period.</p>}
-      {hasData && <LazyGraph {...data} marks={marks} height={height} hasLegend={value === undefined} onZoom={zoom} />}
+      {hasData && (
+        <LazyGraph
+          {...data}
+          format={format}
+          marks={marks}
+          height={height}
+          hasLegend={value === undefined}
+          onZoom={zoom}
+        />
+      )}
       <figcaption>
         {value !== undefined && (
           <span>
-            {isOld ? 'Was' : 'Now'} <strong>{formatShortNumber(Number(value))}</strong>
+            {isOld ? 'Was' : 'Now'} <strong>{format(Number(value))}</strong>
             {isOld && ' at '}
             {isOld && <ClockTime at={seconds * 1_000} />}.
           </span>
         )}
-        {hasData && condition.thresholds.length > 0 && <span>{describeThresholds(expr, condition)}</span>}
+        {hasData && condition.thresholds.length > 0 && <span>{describeThresholds(expr, condition, format)}</span>}
         <a href={formatAddress(['query'], queryParams(expr, rangeSeconds, isOver ? range.endMs / 1_000 : undefined))}>
           Open query
         </a>
@@ -97,18 +110,9 @@ export default function ConditionGraph({ expr, alert, firing, confirmSource }: C
   );
 }
 
-const OPERATOR_WORDS = {
-  '>': 'above',
-  '>=': 'at or above',
-  '<': 'below',
-  '<=': 'at or below',
-  '==': 'at',
-  '!=': 'unless it is',
-};
-
 /** Returns a sentence such as `Fires above 5.` */
-function describeThresholds(expr: string, { thresholds }: Condition): string {
-  const numbers = thresholds.map(formatShortNumber).join(' and ');
+function describeThresholds(expr: string, { thresholds }: Condition, format: FormatValue): string {
+  const numbers = thresholds.map(format).join(' and ');
   const comparison = findComparison(expr);
   return comparison === null
     ? `The thresholds are ${numbers}.`
@@ -117,7 +121,7 @@ function describeThresholds(expr: string, { thresholds }: Condition): string {
 
 /** Returns the PromQL query for the series to draw, or null if no evaluator is configured. */
 async function buildGraphQuery(
-  expr: string,
+  { query: expr, labels: ruleLabels }: AlertingRule,
   { measured, thresholds }: Condition,
   alert: Labels | null,
   atMs: number,
@@ -125,8 +129,9 @@ async function buildGraphQuery(
 ): Promise<string | null> {
   if (alert !== null) {
     const result = await queryAt(expr, atMs, signal);
-    const labels = result && findAlertSeries(result.data, alert);
-    return result && (labels === null ? expr : restrictToSeries(measured, labels));
+    if (result === null) return null;
+    const own = result.data.resultType === 'vector' ? findAlertSeries(result.data.result, alert, ruleLabels) : null;
+    return own === null ? expr : restrictToSeries(measured, own.metric);
   }
   if (thresholds.length === 0) return expr;
   return ((await queryNumber(`count(${measured}\n)`, atMs, signal)) ?? 0) > MAX_SERIES ? expr : measured;

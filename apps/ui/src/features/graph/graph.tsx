@@ -1,8 +1,10 @@
 import { useComputedColorScheme } from '@mantine/core';
 import { useElementSize, useMergedRef } from '@mantine/hooks';
 import type { MatrixSeries } from '@tocsin/api/queries';
+import { findMax } from '@tocsin/common/collections';
 import { clamp } from '@tocsin/common/order';
 import { hasEntries } from '@tocsin/common/records';
+import { formatShortNumber, type FormatValue } from '@tocsin/go-template/value-format';
 import { useEffect, useEffectEvent, useMemo, useRef, useState } from 'react';
 import uPlot from 'uplot';
 import { useSettings } from '../../browser/local-storage';
@@ -10,7 +12,7 @@ import { formatAxisTime, type Zone } from '../../time/format-time';
 import { SeriesLabels } from '../filter/label-list';
 import { commonLabels } from '../../live/alert-properties';
 import { ClockTime } from '../../time/times';
-import { type ChartData, toChartData, type Period, formatShortNumber, type TimeRange } from './chart-data';
+import { type ChartData, toChartData, type Period, type TimeRange } from './chart-data';
 import classes from './graph.module.css';
 import 'uplot/dist/uPlot.min.css';
 
@@ -24,6 +26,8 @@ interface Props {
   /** The height in pixels. Defaults to 340. */
   readonly height?: number;
   readonly hasLegend?: boolean;
+  /** Defaults to numbers without a unit. */
+  readonly format?: FormatValue;
   /** Called with the range that the user dragged over, in Unix seconds. */
   readonly onZoom: (start: number, end: number) => void;
 }
@@ -32,7 +36,15 @@ interface Props {
  * Draws series as lines, with a legend in which the user can isolate one series. Import `LazyGraph` instead, which
  * loads uPlot only when a graph is shown.
  */
-export default function Graph({ series, range, marks = NO_MARKS, height = 340, hasLegend = true, onZoom }: Props) {
+export default function Graph({
+  series,
+  range,
+  marks = NO_MARKS,
+  height = 340,
+  hasLegend = true,
+  format = formatShortNumber,
+  onZoom,
+}: Props) {
   // The labels of the isolated series, or '' to show all. An index would shift when other series appear or end.
   const [only, setOnly] = useState('');
   const [pointed, setPointed] = useState<HoveredPoint | null>(null);
@@ -44,9 +56,17 @@ export default function Graph({ series, range, marks = NO_MARKS, height = 340, h
   return (
     <>
       <div className={classes.plot} role="img" aria-label={`Graph of ${series.length} series`}>
-        <Plot data={data} marks={marks} height={height} only={isolated} onZoom={onZoom} onPoint={setPointed} />
+        <Plot
+          data={data}
+          format={format}
+          marks={marks}
+          height={height}
+          only={isolated}
+          onZoom={onZoom}
+          onPoint={setPointed}
+        />
         {pointed !== null && (
-          <PointTooltip pointed={pointed} series={shown} data={data} without={Object.keys(common)} />
+          <PointTooltip pointed={pointed} series={shown} data={data} format={format} without={Object.keys(common)} />
         )}
       </div>
       {series.length > MAX_LINES && (
@@ -70,7 +90,7 @@ export default function Graph({ series, range, marks = NO_MARKS, height = 340, h
             >
               <span className={classes.swatch} style={{ background: getSeriesColor(at) }} />
               <SeriesLabels labels={one.metric} without={Object.keys(common)} />
-              <strong>{lastValue(data.columns[at])}</strong>
+              <strong>{formatLastValue(data.columns[at] ?? [], format)}</strong>
             </button>
           </li>
         ))}
@@ -83,26 +103,33 @@ function toSeriesKey({ metric }: MatrixSeries): string {
   return JSON.stringify(metric);
 }
 
-function lastValue(column: readonly (number | null)[] = []): string {
+function formatLastValue(column: readonly (number | null)[], format: FormatValue): string {
   const value = column.at(-1) ?? null;
-  return value === null ? '' : formatShortNumber(value);
+  return value === null ? '' : format(value);
 }
 
 interface PointTooltipProps {
   readonly pointed: HoveredPoint;
   readonly series: readonly MatrixSeries[];
   readonly data: ChartData;
+  readonly format: FormatValue;
   readonly without: readonly string[];
 }
 
-function PointTooltip({ pointed: { series: at, at: step, left, top }, series, data, without }: PointTooltipProps) {
+function PointTooltip({
+  pointed: { series: at, at: step, left, top },
+  series,
+  data,
+  format,
+  without,
+}: PointTooltipProps) {
   const value = data.columns[at]?.[step] ?? null;
   const time = data.times[step];
   if (value === null || time === undefined) return null;
   return (
     <div className={classes.pointed} style={{ left, top }} data-left={step > data.times.length / 2 || undefined}>
       <div>
-        <strong>{formatShortNumber(value)}</strong> at <ClockTime at={time * 1_000} seconds />
+        <strong>{format(value)}</strong> at <ClockTime at={time * 1_000} seconds />
       </div>
       <SeriesLabels labels={series[at]?.metric ?? {}} without={without} />
     </div>
@@ -138,6 +165,7 @@ const NO_MARKS: Marks = { thresholds: [], firing: [] };
 
 interface PlotProps {
   readonly data: ChartData;
+  readonly format: FormatValue;
   readonly marks: Marks;
   /** The height in pixels. */
   readonly height: number;
@@ -149,7 +177,7 @@ interface PlotProps {
 }
 
 /** Wraps uPlot in a React component. The plot is recreated whenever its data or size changes. */
-function Plot({ data, marks, height, only, onZoom, onPoint }: PlotProps) {
+function Plot({ data, format, marks, height, only, onZoom, onPoint }: PlotProps) {
   const place = useRef<HTMLDivElement>(null);
   const size = useElementSize();
   const ref = useMergedRef(place, size.ref);
@@ -173,7 +201,7 @@ function Plot({ data, marks, height, only, onZoom, onPoint }: PlotProps) {
         legend: { show: false },
         focus: { alpha: 0.25 },
         cursor: { focus: { prox: 30 }, drag: { x: true, y: false, setScale: false } },
-        axes: createAxes(readColor, zone),
+        axes: createAxes(readColor, zone, format),
         series: [
           {},
           ...data.columns.map((_, at) => createLine(at, only === null || only === at)),
@@ -195,7 +223,7 @@ function Plot({ data, marks, height, only, onZoom, onPoint }: PlotProps) {
     );
     return () => plot.destroy();
     // `scheme` is a dependency because the colors of the axes change with it.
-  }, [data, marks, height, only, width, zone, scheme]);
+  }, [data, format, marks, height, only, width, zone, scheme]);
   return <div ref={ref} style={{ minHeight: height }} />;
 }
 
@@ -214,14 +242,19 @@ function drawPeriods(plot: uPlot, periods: readonly Period[], color: string): vo
   }
 }
 
-function createAxes(readColor: (name: string) => string, zone: Zone): uPlot.Axis[] {
+function createAxes(readColor: (name: string) => string, zone: Zone, format: FormatValue): uPlot.Axis[] {
   const stroke = readColor('--ink-2');
   const line = readColor('--line');
   const shared = { stroke, grid: { stroke: line, width: 1 }, ticks: { stroke: line, width: 1 } };
   return [
     { ...shared, size: 34, values: (_, times, __, ___, step) => times.map((time) => formatAxisTime(time, step, zone)) },
-    { ...shared, size: 62, values: (_, values) => values.map(formatShortNumber) },
+    { ...shared, size: (_, labels) => measureAxis(labels), values: (_, values) => values.map(format) },
   ];
+}
+
+/** Returns the width in pixels that labels such as `1h 23m 20s` need. uPlot first asks without any labels. */
+function measureAxis(labels: readonly string[] | null): number {
+  return findMax(labels ?? [], ({ length }) => 20 + 7 * length, 62);
 }
 
 function zoom(plot: uPlot, onZoom: PlotProps['onZoom']): void {

@@ -263,7 +263,7 @@ function AlertGraph({ alert, isResolved }: ShownAlert) {
   const isOfPrometheus = rule !== undefined && isPrometheusRule(rule);
   return (
     <LazyConditionGraph
-      expr={rule?.query ?? ''}
+      rule={rule}
       alert={evaluated}
       firing={[{ startMs: startsAt, endMs }]}
       confirmSource={isOfPrometheus ? (signal) => isFromCurrentServer(alert, signal) : undefined}

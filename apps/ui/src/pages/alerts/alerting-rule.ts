@@ -1,12 +1,11 @@
 import { useQuery } from '@tanstack/react-query';
-import { buildRulesQuery, canProduce, listsAlert } from '@tocsin/api/alert-origin';
+import { buildRulesQuery, canProduce, extractExpression, isSourceRule } from '@tocsin/api/alert-origin';
 import type { Labels } from '@tocsin/api/labels';
 import type { Alert } from '@tocsin/api/live-events';
 import type { AlertingRule, Rules } from '@tocsin/api/rules';
 import { filterEntries } from '@tocsin/common/records';
 import { formatLabelSet, readAlertName } from '@tocsin/labels/label-set';
 import { request } from '../../api/request';
-import { extractExpression } from '../../components/links';
 import { queryNumber } from '../../features/graph/metrics';
 
 const REFRESH_MS = 30_000;
@@ -38,11 +37,10 @@ async function findRule(alert: Alert, signal: AbortSignal): Promise<AlertingRule
   const path = `tocsin/v1/rules?${buildRulesQuery(readAlertName(labels), labels)}`;
   const result = await request<{ data: Rules } | null>(path, { signal });
   const rules = (result?.data.groups ?? []).flatMap((group) => group.rules).filter((rule) => rule.type === 'alerting');
-  // vmalert's links have no expression.
-  const expr = extractExpression(generatorURL);
-  const listing = rules.find((rule) => (expr === '' || rule.query === expr) && listsAlert(rule, labels));
+  const listing = rules.find((rule) => isSourceRule(rule, labels, generatorURL));
   if (listing !== undefined) return listing;
   // A rule no longer lists an alert that has resolved.
+  const expr = extractExpression(generatorURL);
   const likely = rules.find((rule) => rule.query === expr && canProduce(rule, labels)) ?? null;
   if (likely?.externalLabels === undefined) return likely;
   return (await hasRecorded(alert, likely.externalLabels, signal)) ? likely : null;

@@ -1,4 +1,4 @@
-import { canProduce } from '@tocsin/api/alert-origin';
+import { canProduce, extractExpression } from '@tocsin/api/alert-origin';
 import type { Labels } from '@tocsin/api/labels';
 import type { Alert } from '@tocsin/api/live-events';
 import type { AlertingRule } from '@tocsin/api/rules';
@@ -8,7 +8,7 @@ import { Fragment } from 'react';
 import { formatQueryAddress } from '../../browser/address';
 import { BellIcon, BookIcon, GraphIcon, NoDataIcon } from '../../components/icons';
 import { LinkButton } from '../../components/link-button';
-import { extractExpression, toSafeUrl } from '../../components/links';
+import { toSafeUrl } from '../../components/links';
 import { Fact } from '../../components/page-layout';
 import { ButtonRow, Facts, Folded, Panel, PanelSection } from '../../components/screen';
 import { Note } from '../../components/tones';
@@ -76,7 +76,7 @@ export function RulePanel({ entry, history, onBack }: Props) {
         {alerting !== null && <AlertLinks rule={alerting} />}
       </ButtonRow>
       {alerting !== null && hasGraph && status !== 'failing' && (
-        <LazyConditionGraph expr={rule.query} alert={null} firing={firing} />
+        <LazyConditionGraph rule={alerting} alert={null} firing={firing} />
       )}
       <PanelSection title={isOnLogs ? 'LogsQL expression' : 'Expression'}>
         <pre className="code-block">{rule.query}</pre>

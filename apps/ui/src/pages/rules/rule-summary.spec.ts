@@ -4,13 +4,22 @@ import { describeThreshold, formatWorstValue, listFiringPeriods, toFiringHistory
 
 const active = { firing: 2, pending: 0, since: '', lowestValue: '1e+00', highestValue: '9e+03' };
 const aRule = (changes: Partial<AlertingRule>) =>
-  ({ type: 'alerting', name: 'DiskFull', duration: 0, labels: {}, active, ...changes }) as AlertingRule;
+  ({
+    type: 'alerting',
+    name: 'DiskFull',
+    duration: 0,
+    labels: {},
+    annotations: {},
+    active,
+    ...changes,
+  }) as AlertingRule;
 
 describe('a rule with a threshold', () => {
   it.each([
     [{ query: 'a > 0.5', duration: 300 }, 'Above 0.5 for 5m', '9 k'],
     [{ query: '(a <= 2 * 5) and b' }, 'At most 10', '1'],
     [{ query: '10 > a' }, 'Below 10', '1'],
+    [{ query: 'a < 2', annotations: { summary: '{{ $value | humanizePercentage }}' } }, 'Below 200%', '100%'],
     [{ query: 'a > 1 < 5' }, null, null],
     [{ query: 'a > b' }, null, null],
     [{ query: 'absent(a)' }, null, null],

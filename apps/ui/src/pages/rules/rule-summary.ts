@@ -2,9 +2,10 @@ import type { MatrixSeries } from '@tocsin/api/queries';
 import type { AlertingRule, Rule } from '@tocsin/api/rules';
 import { appendTo } from '@tocsin/common/collections';
 import { formatCount } from '@tocsin/common/format-count';
+import { chooseValueFormat } from '@tocsin/go-template/value-format';
 import { readAlertName } from '@tocsin/labels/label-set';
 import { findComparison } from '@tocsin/promql/condition';
-import { formatShortNumber, type Period } from '../../features/graph/chart-data';
+import type { Period } from '../../features/graph/chart-data';
 import { getLabel } from '../../live/alert-properties';
 import { formatShortDuration } from '../../time/format-time';
 
@@ -22,17 +23,17 @@ export function describeThreshold(rule: Rule): string | null {
   if (rule.type !== 'alerting') return null;
   const comparison = findComparison(rule.query);
   if (comparison === null) return null;
-  const text = `${COMPARISON_WORDS[comparison.operator]} ${formatShortNumber(comparison.threshold)}`;
+  const text = `${COMPARISON_WORDS[comparison.operator]} ${chooseValueFormat(rule.annotations)(comparison.threshold)}`;
   return rule.duration > 0 ? `${text} for ${formatShortDuration(rule.duration * 1_000)}` : text;
 }
 
 /** Formats the value of the alert that is furthest past the threshold. Null without a threshold or without alerts. */
-export function formatWorstValue({ query, active, datasourceType }: AlertingRule): string | null {
+export function formatWorstValue({ query, active, annotations, datasourceType }: AlertingRule): string | null {
   // The threshold of a rule on logs is in its last filter, such as `errors:>10`.
   const operator = datasourceType === 'vlogs' ? query.match(/[<>]/g)?.at(-1) : findComparison(query)?.operator;
   if (operator === undefined || active === undefined) return null;
   const value = Number(operator.startsWith('<') ? active.lowestValue : active.highestValue);
-  return Number.isFinite(value) ? formatShortNumber(value) : null;
+  return Number.isFinite(value) ? chooseValueFormat(annotations)(value) : null;
 }
 
 /** Says how many of the rule's alerts have no data and why, or returns '' if there are none. */

@@ -11,6 +11,7 @@ import {
 import { SilenceLookup } from '../../../suppression/silences/silence-lookup';
 import { ActiveDispatch } from '../../active-dispatch';
 import { NotificationActions, OnCall } from '../../on-call';
+import { ReadyTrends } from '../../trends/ready-trends';
 import type { ClaimedDelivery } from '../delivery-plan';
 import type { Delivery } from '../delivery-report.service';
 import { getReceiverData } from '../record-transitions';
@@ -20,12 +21,13 @@ import { noteEndedSilences } from './was-silenced';
 /** Builds what an integration gets from a pending notification. */
 @Injectable()
 export class BuildNotificationService {
-  /** Without `actions`, notifications have no links or buttons. */
+  /** Without `actions`, notifications have no links or buttons. Simulations leave out `trends`. */
   constructor(
     private readonly active: ActiveDispatch,
     private readonly silences: SilenceLookup,
     private readonly onCall: OnCall,
     private readonly actions?: NotificationActions,
+    private readonly trends?: ReadyTrends,
   ) {}
 
   /** Builds the notification of `alerts`, which are the pending alerts that this integration is notified of. */
@@ -49,6 +51,7 @@ export class BuildNotificationService {
       ...(groupReceiver !== integration.receiver && { groupReceiver }),
       ...(this.active.config.people.includes(integration.receiver) && { isForPerson: true as const }),
       ...(acknowledgement && actions ? { alarmActions: actions } : actions),
+      ...(integration.showsTrend && this.trends?.pick(alerts, nowMs)),
     };
   }
 

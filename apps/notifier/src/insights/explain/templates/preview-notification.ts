@@ -1,11 +1,15 @@
 import { type Instant, isZeroTime, toEpochNs } from '@tocsin/go/time/instant';
+import { humanizePercentage } from '@tocsin/go-template/functions/humanize';
 import { createLabels, formatLabelSet } from '@tocsin/labels/label-set';
 import type { NotifierConfig } from '../../../config/notifier-config';
+import { drawTrend, getTrendRange } from '../../../dispatch/trends/draw-trend';
 import { toActionUrls } from '../../../on-call/actions/action-links';
 import { listSchedulePeople } from '../../../on-call/schedules/schedule';
 import { type IntegrationConfig, tocsinKinds } from '../../../receivers/integration-kinds';
+import { showsTrend } from '../../../receivers/shows-trend';
 import { type ExampleAlert, toExampleNotification } from '../../../receivers/templates/examples';
 import type { TemplateData } from '../../../receivers/templates/go-template-data';
+import type { DrawnTrend } from '../../../receivers/templates/message-trend';
 import { NotificationFacts } from '../../../receivers/templates/notification-facts';
 import { renderRouteLabels } from '../../../receivers/templates/render-route-labels';
 import type { Notification } from '../../../receivers/integration';
@@ -52,7 +56,17 @@ export function buildSample(
   const notification = { ...example, previous, groupLabels, groupKey: `${key}:${formatLabelSet(groupLabels)}` };
   const facts = new NotificationFacts(notification, receiver, EXTERNAL_URL);
   const routeLabels = renderRouteLabels(labels, facts, config.templates.go).labels;
-  return new NotificationFacts({ ...notification, routeLabels }, receiver, EXTERNAL_URL);
+  const trendsByFingerprint = new Map([[example.alerts[0]!.fingerprint, drawSampleTrend(nowMs)]]);
+  return new NotificationFacts({ ...notification, routeLabels, trendsByFingerprint }, receiver, EXTERNAL_URL);
+}
+
+/** Draws the first disk of the samples, which was steady until it began to fill up 25 minutes ago. */
+function drawSampleTrend(nowMs: number): DrawnTrend {
+  const points = Array.from({ length: 61 }, (_, minute) => {
+    const filled = (Math.max(0, minute - 35) / 25) ** 1.5;
+    return [nowMs - (60 - minute) * MINUTE_MS, 0.32 - 0.28 * filled] as const;
+  });
+  return drawTrend({ ...getTrendRange(nowMs), points, format: humanizePercentage }, { operator: '<', threshold: 0.1 })!;
 }
 
 function toSampleAlert([host, percentFree, change]: SampleDisk, nowMs: number): ExampleAlert {
@@ -97,9 +111,11 @@ export function addressNotification(
 ): Notification | null {
   const alerts = integration.config.sendResolved ? facts.alerts : facts.firing;
   if (alerts.length === 0) return null;
+  const hasTrend = showsTrend(integration, config, config.people.includes(facts.receiver));
   return {
     ...facts.notification,
     alerts,
+    ...(!hasTrend && { trendsByFingerprint: new Map() }),
     ...describePage(config, facts),
     ...createActions(config, integration, facts),
   };

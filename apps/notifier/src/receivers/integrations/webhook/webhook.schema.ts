@@ -19,6 +19,7 @@ import {
 } from '../../settings/field.schema';
 import { type ConfigOf, integrationSettings } from '../../settings/integration-settings.schema';
 import { suggestFunctionFix, redactTemplateError, templateSyntaxError } from '../../templates/template-errors';
+import { hasAction } from '../../templates/template-actions';
 import type { Templates } from '../../templates/templates';
 
 /**
@@ -90,17 +91,10 @@ export const webhook = integrationSettings({
 
 export type WebhookConfig = ConfigOf<typeof webhook>;
 
-/**
- * Patterns for each template language. `acknowledgement` matches a use of the template fields that report acknowledgements, and
- * `call` captures the name of a called template.
- */
-const SYNTAX = {
-  go: { acknowledgement: /\.(?:Acknowledgement|NotificationType)\b/, call: /\btemplate\s+["`]([^"`]+)/g },
-  handlebars: {
-    acknowledgement:
-      /(?<![\w"'-]|(?:labels|Labels|annotations|Annotations)\.)(?:acknowledgement|notificationType)(?![\w-])/,
-    call: /^[~#]*>\s*["'[]?([^\s"'\]~]+)/g,
-  },
+/** Matches the template fields that tell an acknowledgement from a firing notification, but not labels of that name. */
+const ACKNOWLEDGEMENT_FIELDS = {
+  go: /\.(?:Acknowledgement|NotificationType)\b/,
+  handlebars: /(?<![\w"'-]|(?:labels|Labels|annotations|Annotations)\.)(?:acknowledgement|notificationType)(?![\w-])/,
 };
 
 /**
@@ -114,18 +108,5 @@ const SYNTAX = {
 export function wantsAcknowledgements(config: WebhookConfig, templates: Templates): boolean {
   const { sendAcknowledgements, payload, templateLanguage } = config;
   if (sendAcknowledgements !== null) return sendAcknowledgements;
-  const { acknowledgement, call } = SYNTAX[templateLanguage];
-  // The loop adds the templates that are called, and then visits them, too.
-  const texts = new Set(textsIn(payload));
-  for (const text of texts) {
-    for (const [, action = ''] of text.matchAll(/\{\{([^{}]*)\}\}/g)) {
-      if (acknowledgement.test(action)) return true;
-      for (const [, name = ''] of action.matchAll(call)) texts.add(templates.ownText?.(name) ?? '');
-    }
-  }
-  return false;
-}
-
-function textsIn(value: unknown): string[] {
-  return typeof value === 'object' && value !== null ? Object.entries(value).flat().flatMap(textsIn) : [String(value)];
+  return hasAction(payload, ACKNOWLEDGEMENT_FIELDS[templateLanguage], templateLanguage, templates);
 }

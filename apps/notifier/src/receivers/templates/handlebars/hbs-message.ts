@@ -19,6 +19,7 @@ const NEUTRAL_FIELDS: ReadonlySet<string | symbol> = new Set<keyof HbsData>([
 /**
  * Renders a template with `message` added to its data. If the template lays out the message's sections and the result
  * is too long for the service, it is rendered again with a shorter message. The last result may still be too long.
+ * Any template that is too long with a trend is rendered again without it.
  */
 export function renderWithMessage(
   facts: NotificationFacts,
@@ -31,8 +32,11 @@ export function renderWithMessage(
   let result: Rendered;
   do {
     result = render(input.data);
-    if (!input.hasReadSections) break;
-    if (result.ok) result = { ok: true, text: result.text.trim().replaceAll('\n', markup?.lineBreak ?? '\n') };
+    // Going on without the trend would hide a mistake in the part of the template that shows it.
+    if (!result.ok && input.hasTrend && !result.error.includes('exceeded')) break;
+    if (!input.hasReadSections && !input.hasTrend) break;
+    if (result.ok && input.hasReadSections)
+      result = { ok: true, text: result.text.trim().replaceAll('\n', markup?.lineBreak ?? '\n') };
     // An error may mean that the result exceeded the limits of the template engine.
   } while ((!result.ok || cut(result.text, max) !== result.text) && input.takeNextVersion());
   return result.ok && input.describesEveryState ? { ...result, describesEveryState: true } : result;
@@ -71,6 +75,10 @@ class TemplateInput {
         },
       },
     );
+  }
+
+  get hasTrend(): boolean {
+    return this.message !== undefined && this.message.trend !== null;
   }
 
   get describesEveryState(): boolean {
