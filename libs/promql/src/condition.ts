@@ -121,12 +121,16 @@ export function pickKeptLabels(series: Labels, ruleLabels: Labels): Labels {
 
 /** Returns an expression that selects only the series of `expr` that have these labels, apart from a name. */
 export function restrictToSeries(expr: string, { __name__: _, ...labels }: Labels): string {
-  const names = Object.keys(labels).map((name) => (/^[a-z_]\w*$/i.test(name) ? name : JSON.stringify(name)));
   const series = Object.entries(labels).reduce(
     (vector, [name, value]) =>
       `label_replace(${vector}, ${JSON.stringify(name)}, ${JSON.stringify(value.replaceAll('$', '$$$$'))}, "", "")`,
     'vector(1)',
   );
   // The line break keeps a trailing `#` comment in `expr` from swallowing the rest of the query.
-  return `(${expr}\n) and on (${names.join(', ')}) ${series}`;
+  return `(${expr}\n) and on (${formatLabelNames(Object.keys(labels))}) ${series}`;
+}
+
+/** Joins label names for `on (…)` or `by (…)`. It quotes only those that need it, because Prometheus 2 rejects quotes. */
+export function formatLabelNames(names: readonly string[]): string {
+  return names.map((name) => (/^[a-z_]\w*$/i.test(name) ? name : JSON.stringify(name))).join(', ');
 }

@@ -45,6 +45,14 @@ describe('tocsin timeline', () => {
     expect(await notifier.tocsin('timeline', ...filters)).toEqual({ code: 0, out: formatTimeline(view), err: '' });
   });
 
+  it.each([
+    [['DiskFull'], '{alertname="DiskFull"}'],
+    [['list', 'DiskFull', 'instance=db1'], '{alertname="DiskFull",instance="db1"}'],
+  ])('shows the events of the alerts %j', async (args, filter) => {
+    notifier.responses = { [`GET /api/tocsin/v1/timeline?${new URLSearchParams({ limit: '100', filter })}`]: view };
+    expect(await notifier.tocsin('timeline', ...args)).toEqual({ code: 0, out: formatTimeline(view), err: '' });
+  });
+
   it('says so if the limit left out earlier events', async () => {
     notifier.responses = { 'GET /api/tocsin/v1/timeline?limit=2': { ...view, next: '1.0' } };
     expect((await notifier.tocsin('timeline', '--limit=2')).err).toContain('only the latest events');

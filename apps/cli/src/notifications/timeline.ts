@@ -1,5 +1,7 @@
 import { getMessageId, type TimelineEvent, type TimelinePage } from '@tocsin/api/timeline';
+import { formatLabelMatchers } from '@tocsin/labels/matchers/matcher';
 import { callNotifier } from '../client/call-api';
+import { parseLabelArguments } from '../command-line/arguments';
 import { type RunCommand } from '../command-line/command';
 import { formatEventTime } from '../command-line/local-time';
 import { formatOutput, formatTitledTable } from '../command-line/text-output';
@@ -8,8 +10,10 @@ import { readPeriodQuery } from '../command-line/time-flags';
 const FILTERS = ['fingerprint', 'group', 'receiver', 'integration', 'kind', 'limit'];
 
 /** Runs `tocsin timeline`, which prints the notifier's event history. */
-export const timeline: RunCommand = async (flags, _args, console) => {
-  const path = `/api/tocsin/v1/timeline?${readPeriodQuery(flags, FILTERS, Date.now())}`;
+export const timeline: RunCommand = async (flags, args, console) => {
+  const query = readPeriodQuery(flags, FILTERS, Date.now());
+  if (args.length > 0) query.set('filter', formatLabelMatchers(parseLabelArguments(args)));
+  const path = `/api/tocsin/v1/timeline?${query}`;
   const page = await callNotifier<TimelinePage>(flags, { path });
   console.out(formatOutput(flags, page, formatTimeline));
   if (page.next !== null)

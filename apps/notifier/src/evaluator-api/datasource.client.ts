@@ -5,6 +5,7 @@ import { isLate, type LastPush } from '@tocsin/api/pushes';
 import type { InstantQueryData, RangeQueryData } from '@tocsin/api/queries';
 import type { Omissions } from '@tocsin/api/reloads';
 import { describeError } from '@tocsin/common/log/log';
+import { hasEntries } from '@tocsin/common/records';
 import { Clock } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { DAY_MS, HOUR_MS } from '@tocsin/common/time/units';
@@ -16,8 +17,10 @@ import { parseCondition, pickKeptLabels, restrictToSeries, findAlertSeries } fro
 import { printExpression } from '@tocsin/promql/print-expression';
 import { checkRuleData } from './check-rule-data.service';
 import { EvaluatorClient, loadData } from './evaluator.client';
+import { planOriginalLabelsSearch } from './original-labels';
 import { buildPendingQueries, type PendingPeriods, type QueryRange, readPendingPeriods } from './pending-periods';
-import { buildDataQueries, type RuleData, type Series } from './rule-data';
+import { CONFIG } from './prometheus.schema';
+import { buildDataQueries, listSeriesLabels, type RuleData, type Series } from './rule-data';
 import {
   type EvaluatedRule,
   type Evaluator,
@@ -97,6 +100,19 @@ export class DatasourceClient {
       if (error instanceof NoDatasourceError) return null;
       return { kind: 'failed', reason: describeError(error) };
     }
+  }
+
+  /**
+   * Returns the labels that an alert has before `alert_relabel_configs`, such as an `instance` with its port. `atMs` is
+   * an earlier time, or null for now. Returns `labels` if no series explains them, or if a request fails.
+   */
+  async findOriginalLabels(rule: EvaluatedRule, labels: Labels, atMs: number | null = null): Promise<Labels> {
+    if (!hasEntries(listSeriesLabels(rule, labels))) return labels;
+    const sending = CONFIG.safeParse(await loadData(this.evaluator, 'api/v1/status/config')).data;
+    const search = sending && planOriginalLabelsSearch(rule, labels, sending);
+    if (!search) return labels;
+    const series = await this.query(search.query, atMs).catch(() => []);
+    return search.choose(series.map((one) => one.labels));
   }
 
   /** Returns the labels of some series behind an alert, from the rule's first selector. Empty if the query fails. */

@@ -1,5 +1,18 @@
 import { describe, expect, it } from 'vitest';
-import { buildRulesPath } from './rule-lookup';
+import { buildRulesPath, readResponseData } from './rule-lookup';
+
+describe('readResponseData', () => {
+  it.each([
+    [200, '\n<!doctype html><title>Sign in</title>', /got HTML; .* login proxy/],
+    [302, '', /got a redirect; .* login proxy/],
+    [502, '<html>Bad gateway</html>', /^it responded with status 502$/],
+  ])('explains status %d with the body %j', (status, body, reason) => {
+    expect(readResponseData({ kind: 'response', status, body })).toHaveProperty(
+      'reason',
+      expect.stringMatching(reason),
+    );
+  });
+});
 
 describe('buildRulesPath', () => {
   it('asks only for alerts with the labels, without those that are too long for a request', () => {

@@ -70,7 +70,15 @@ export function readResponseData<Data>(
   if (response.kind !== 'response') return response;
   const parsed = parseJsonObject(response.body) as PrometheusResponse<Data> | null;
   if (parsed?.status === 'success') return { kind: 'data', data: parsed.data };
-  return { kind: 'failed', reason: parsed?.error ?? `it responded with status ${response.status}` };
+  return { kind: 'failed', reason: parsed?.error ?? describeForeignResponse(response.status, response.body) };
+}
+
+/** Says what a server has sent instead of a response in the format of Prometheus's API. */
+function describeForeignResponse(status: number, body: string): string {
+  if (status >= 400) return `it responded with status ${status}`;
+  const content = body.trimStart().startsWith('<') ? 'HTML' : 'something else';
+  const advice = 'check --evaluator.url, and if a login proxy is in front of it, set --evaluator.http-config-file';
+  return `expected JSON from Prometheus's API, but got ${status >= 300 ? 'a redirect' : content}; ${advice}`;
 }
 
 /** Parses a response of `/api/v1/rules`, and separates the rules that can produce an alert with these labels. */

@@ -67,9 +67,11 @@ export class RuleChecksService {
     if (rule === undefined) return alert === null ? this.lookForRule(labels) : {};
     if (rule.health !== 'ok') return {};
     const isActive = isFiring || findRuleAlert(rules, labels) !== null;
+    const wanted = isActive ? labels : typed;
+    const original = isFiring ? wanted : await this.datasource.findOriginalLabels(rule, wanted);
     const [data, pendingPeriods] = await Promise.all([
-      isActive ? null : this.datasource.ruleData(rule, typed),
-      isFiring ? null : this.findPendingPeriods(rule, isActive ? labels : typed, nowMs),
+      isActive ? null : this.datasource.ruleData(rule, original),
+      isFiring ? null : this.findPendingPeriods(rule, original, nowMs),
     ]);
     // The user may have given only the alert's name, so also take `job` labels from the rule's series to look up
     // pushes.
@@ -101,9 +103,10 @@ export class RuleChecksService {
     if (isFiring || matching.length > 0) return {};
     const [rule] = listRules(await this.findRules(labels));
     if (rule === undefined) return {};
+    const original = await this.datasource.findOriginalLabels(rule, labels, nowMs);
     const [data, periods] = await Promise.all([
-      this.datasource.ruleData(rule, labels, nowMs),
-      this.findPendingPeriods(rule, labels, nowMs),
+      this.datasource.ruleData(rule, original, nowMs),
+      this.findPendingPeriods(rule, original, nowMs),
     ]);
     const isSameRule = Date.parse(configs?.evaluator?.loadedAt ?? '') <= nowMs;
     if (isSameRule) return { data, pendingPeriods: periods };

@@ -10,6 +10,8 @@ describe('parseAddresses', () => {
     ['a display name with dots', 'J. R. Smith <a@x.org>', [['J. R. Smith', 'a@x.org']]],
     ['a quoted display name', '"Smith, \\"Joe\\"" <a@x.org>', [['Smith, "Joe"', 'a@x.org']]],
     ['a display name in UTF-8', 'Jürgen <a@x.org>', [['Jürgen', 'a@x.org']]],
+    ['a comment after a name', 'Alerts (prod) <a@x.org>', [['Alerts (prod)', 'a@x.org']]],
+    ['comments within a name', '(eu) Ops (a\r\nb) team <a@x.org>', [['(eu) Ops (a b) team', 'a@x.org']]],
     ['an address in angle brackets', '<a@x.org>', [['', 'a@x.org']]],
     [
       'comments',

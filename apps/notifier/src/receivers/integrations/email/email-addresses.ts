@@ -1,3 +1,4 @@
+import { oneLine } from '@tocsin/common/text';
 import { type Result, toFailure } from '@tocsin/go/failure';
 
 /** One mailbox of an address header, such as `Ops <ops@example.org>`. */
@@ -40,7 +41,7 @@ function withQuotedNames(tokens: readonly Token[]): Token[] {
   let names: string[] = [];
   for (const element of splitElements(tokens)) {
     const nameEnd = element.findIndex(({ kind }) => kind === 'special');
-    const name = element.slice(0, nameEnd < 0 ? element.length : nameEnd).map(({ text }) => text);
+    const name = element.slice(0, nameEnd < 0 ? element.length : nameEnd).flatMap(listNameWords);
     if (nameEnd < 0) {
       names.push(name.join(' '));
     } else if (names.length > 0 && element[nameEnd]?.text === '<') {
@@ -79,6 +80,8 @@ class AddressError extends Error {}
 interface Token {
   readonly kind: 'atom' | 'quoted' | 'domain' | 'special';
   readonly text: string;
+  /** The comments before the token, with their parentheses. Only display names keep them. */
+  readonly commentsBefore?: readonly string[];
 }
 
 const WORD = /[ \t\r\n]+|"((?:[^"\\]|\\.)*)"|(\[[^[\]\\\s]*\])|([<>,:;@])|([^\s\x00-\x1f\x7f()<>[\]:;@\\,"]+)|(\()/y;
@@ -86,20 +89,34 @@ const WORD = /[ \t\r\n]+|"((?:[^"\\]|\\.)*)"|(\[[^[\]\\\s]*\])|([<>,:;@])|([^\s\
 /** Splits an address list into tokens. Null if it contains an invalid character or an unclosed comment. */
 function tokenize(text: string): Token[] | null {
   const tokens: Token[] = [];
+  const comments: string[] = [];
+  const add = (kind: Token['kind'], word: string) =>
+    tokens.push({ kind, text: word, commentsBefore: comments.splice(0) });
   let at = 0;
   while (at < text.length) {
     WORD.lastIndex = at;
     const match = WORD.exec(text);
     if (match === null) return null;
     const [whole, quoted, domain, special, atom, comment] = match;
-    if (quoted !== undefined) tokens.push({ kind: 'quoted', text: quoted.replace(/\\(.)/g, '$1') });
-    else if (domain !== undefined) tokens.push({ kind: 'domain', text: domain });
-    else if (special !== undefined) tokens.push({ kind: 'special', text: special });
-    else if (atom !== undefined) tokens.push({ kind: 'atom', text: atom });
-    at = comment === undefined ? at + whole.length : afterComment(text, at);
-    if (at < 0) return null;
+    const end = comment === undefined ? at + whole.length : afterComment(text, at);
+    if (end < 0) return null;
+    if (quoted !== undefined) add('quoted', removeEscapes(quoted));
+    else if (domain !== undefined) add('domain', domain);
+    else if (special !== undefined) add('special', special);
+    else if (atom !== undefined) add('atom', atom);
+    else if (comment !== undefined) comments.push(oneLine(removeEscapes(text.slice(at, end))));
+    at = end;
   }
   return tokens;
+}
+
+function removeEscapes(text: string): string {
+  return text.replace(/\\(.)/g, '$1');
+}
+
+/** Returns the words of a token within a display name. */
+function listNameWords({ commentsBefore = [], text }: Token): string[] {
+  return [...commentsBefore, text];
 }
 
 /** Returns the index after the comment that begins at `start`, or -1 if it isn't closed. Comments can be nested. */
@@ -158,7 +175,8 @@ function readAddress(reader: Reader, inGroup: boolean): EmailAddress[] {
     words.push(word);
     reader.take();
   }
-  const name = words.map(({ text }) => text).join(' ');
+  // Mail apps show a comment within a name, as in `Alerts (prod) <alerts@example.org>`.
+  const name = [...words.flatMap(listNameWords), ...(reader.next?.commentsBefore ?? [])].join(' ');
   if (reader.skip('<')) {
     const address = readAddrSpec(reader, reader.take());
     if (!reader.skip('>')) throw new AddressError('unclosed angle-addr');

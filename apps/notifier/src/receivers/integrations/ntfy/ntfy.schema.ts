@@ -76,6 +76,7 @@ export const ntfy = integrationSettings({
     markdown: flag,
     actions,
   },
+  advice: { url: 'use "api_url" for the server, and "topic" for the topic' },
   checks: (own) => [
     [!isSet(own.topic), 'missing topic in ntfy_configs'],
     [isSet(own.topic) && !isTopic(own.topic.reveal()), 'a topic has up to 64 letters, digits, - and _'],
