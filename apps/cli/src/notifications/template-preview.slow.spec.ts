@@ -97,6 +97,20 @@ describe('tocsin template preview', () => {
     );
   });
 
+  it.each(integrationKinds)('shows one trend for %s only if it is an email, a chat, or a push', async (kind) => {
+    const others = ['incidentio', 'jira', 'opsgenie', 'pagerduty', 'sns', 'twilio', 'victorops', 'webhook'];
+    const [secrets, settings] = SETTINGS[kind];
+    for (const sample of ['firing', 'group', 'resolved']) {
+      const { out } = await preview(
+        { [`${kind}_configs`]: [{ ...secrets, ...settings }] },
+        'team',
+        `--sample=${sample}`,
+      );
+      const count = others.includes(kind) || sample === 'resolved' ? 0 : 1;
+      expect(out.match(/[▁-▇]{12} 32% → 4% in 1h/g) ?? [], sample).toHaveLength(count);
+    }
+  });
+
   it("prints an email's subject and text, and writes its HTML", async () => {
     const { out } = await preview({ email_configs: [EMAIL] }, 'team');
     expect(out).toContain('Subject: [FIRING:1] DiskFull (db1:9100 node /var critical)\n');
