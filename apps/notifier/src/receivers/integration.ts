@@ -3,7 +3,7 @@ import { truncateRunes } from '@tocsin/common/text';
 import type { Labels } from '@tocsin/labels/label-set';
 import type { OnMuted } from '../routing/route';
 import type { DeliveryLimits, DeliveryOutcome } from './delivery';
-import type { DrawnTrend } from './templates/message-trend';
+import type { DrawnTrend } from './templates/message';
 import type {
   DeliveredNotification,
   Loudness,

@@ -4,7 +4,7 @@ import { HOUR_MS, MINUTE_MS } from '@tocsin/common/time/units';
 import { type Comparison, findComparison, OPERATOR_WORDS } from '@tocsin/promql/condition';
 import type { AlertGraph } from '../../evaluator-api/datasource.client';
 import type { QueryRange } from '../../evaluator-api/pending-periods';
-import type { DrawnTrend } from '../../receivers/templates/message-trend';
+import type { DrawnTrend } from '../../receivers/templates/message';
 
 const BAR_COUNT = 30;
 /** The heights of bars in pixels. Even zero has a bar, so that it doesn't look like missing data. */

@@ -5,7 +5,7 @@ import { hasPassed } from '@tocsin/common/time/set-back';
 import { MINUTE_MS } from '@tocsin/common/time/units';
 import type { Alert } from '@tocsin/labels/alert';
 import { DatasourceClient } from '../../evaluator-api/datasource.client';
-import type { DrawnTrend } from '../../receivers/templates/message-trend';
+import type { DrawnTrend } from '../../receivers/templates/message';
 import { drawTrend, findTrendCondition, getTrendRange } from './draw-trend';
 import { TrendMetrics, type TrendOutcome } from './trends.metrics';
 

@@ -2,7 +2,7 @@ import { setNewest } from '@tocsin/common/collections';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { MINUTE_MS } from '@tocsin/common/time/units';
 import type { Notification } from '../../receivers/integration';
-import type { DrawnTrend } from '../../receivers/templates/message-trend';
+import type { DrawnTrend } from '../../receivers/templates/message';
 
 const KEEP_MS = 15 * MINUTE_MS;
 

@@ -10,7 +10,7 @@ import {
   type NotifyReason,
 } from '../../storage/notifications/notification-record';
 import { toTemplateData, type TemplateAlert, type TemplateData } from './go-template-data';
-import type { DrawnTrend } from './message-trend';
+import type { DrawnTrend } from './message';
 import { commonPairs, NotificationFacts } from './notification-facts';
 
 /** An alert that a user supplies to preview a template or to send a test notification. */

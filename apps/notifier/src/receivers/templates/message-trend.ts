@@ -2,17 +2,6 @@ import type { Notification } from '../integration';
 import type { MessageTrend } from './message';
 import { formatInRecipientZone } from './message-alerts';
 
-/** A trend as `dispatch/trends/` draws it for all recipients. Times are epoch ms. */
-export interface DrawnTrend extends Pick<
-  MessageTrend,
-  'line' | 'condition' | 'threshold' | 'thresholdHeight' | 'bars'
-> {
-  readonly first: { readonly value: string; readonly atMs: number };
-  readonly last: { readonly value: string; readonly atMs: number };
-  readonly startMs: number;
-  readonly endMs: number;
-}
-
 /** Returns an alert's trend with the times of the recipient's zone. Null if the notification has none for it. */
 export function describeTrend(notification: Notification, fingerprint: string, name: string): MessageTrend | null {
   const drawn = notification.trendsByFingerprint?.get(fingerprint);

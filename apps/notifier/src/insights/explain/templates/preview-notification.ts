@@ -9,7 +9,7 @@ import { type IntegrationConfig, tocsinKinds } from '../../../receivers/integrat
 import { showsTrend } from '../../../receivers/shows-trend';
 import { type ExampleAlert, toExampleNotification } from '../../../receivers/templates/examples';
 import type { TemplateData } from '../../../receivers/templates/go-template-data';
-import type { DrawnTrend } from '../../../receivers/templates/message-trend';
+import type { DrawnTrend } from '../../../receivers/templates/message';
 import { NotificationFacts } from '../../../receivers/templates/notification-facts';
 import { renderRouteLabels } from '../../../receivers/templates/render-route-labels';
 import type { Notification } from '../../../receivers/integration';
