@@ -55,13 +55,13 @@ describe('callApi', () => {
     }
   });
 
-  it('hides its token if the server echoes it', async () => {
-    const server = createServer(({ headers }, response) => response.writeHead(400).end(headers.authorization));
+  it.each([200, 400])('hides its token if the server echoes it with status %i', async (status) => {
+    const server = createServer(({ headers }, response) => response.writeHead(status).end(headers.authorization));
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-    const token = { value: 't0ken-t0ken', source: 'TOCSIN_TOKEN' };
+    const token = { value: 't0ken-t0ken-t0ken', source: 'TOCSIN_TOKEN' };
     try {
-      await expect(callApi(url, { path: '/x' }, { ...options, token })).rejects.toThrow(/400: Bearer <redacted>$/);
+      expect(await callApi(url, { path: '/x' }, { ...options, token }).catch(String)).toMatch(/Bearer <redacted>$/);
     } finally {
       server.close();
     }

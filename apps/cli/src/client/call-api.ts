@@ -15,6 +15,7 @@ import {
   retryAfter,
   statusText,
 } from '@tocsin/http/client/http-result';
+import { redact } from '@tocsin/http/client/redact';
 import { UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
 import { VERSION } from '../command-line/version';
@@ -60,6 +61,9 @@ const DEFAULT_CLIENT_CONFIG: HttpConfig = {
 
 /** The response body for an unknown path. An Alertmanager returns it if the CLI requests a Tocsin-only API path. */
 const UNKNOWN_PATH = '404 page not found';
+
+/** A shorter token could be an ordinary word in a successful response, so it is redacted only in errors. */
+const MIN_DISTINCT_TOKEN_LENGTH = 16;
 
 /** A limit that is far above the size of any real response. */
 const MAX_RESPONSE_BYTES = 1024 * 1024 * 1024;
@@ -152,7 +156,12 @@ export async function callApi(baseUrl: string, call: CliRequest, options: CallOp
     secrets,
   });
   await client.close();
-  if (response.kind === 'response' && isSuccess(response.status) && !isHtml(response)) return response.body;
+  if (response.kind === 'response' && isSuccess(response.status) && !isHtml(response)) {
+    return redact(
+      response.body,
+      secrets.filter(({ length }) => length >= MIN_DISTINCT_TOKEN_LENGTH),
+    );
+  }
   throw toUsageError(response, connection, options);
 }
 
