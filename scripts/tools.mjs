@@ -8,6 +8,7 @@ import { externalPackages } from '../libs/common/src/testing/external-packages.t
 import { fail, root } from './lib/process.mjs';
 import { build as buildTocsin } from './lib/setup.mjs';
 import { TOOLS } from './lib/tool-entries.mjs';
+import { buildWorkers, WORKERS } from './lib/workers.mjs';
 
 // Remove the tool's name, so that the tool sees only its own arguments.
 const [name] = process.argv.splice(2, 1);
@@ -28,6 +29,9 @@ await build({
   sourcemap: 'inline',
   logLevel: 'warning',
 });
+
+// The history benchmark fills a state directory itself.
+if (name === 'bench') await buildWorkers(outdir, { 'disk-writer': WORKERS['disk-writer'] });
 
 // A stale build would put the counts of other code into the baseline.
 if (name === 'count-work' && process.env.TOCSIN_PROGRAM === undefined) await buildTocsin();

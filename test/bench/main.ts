@@ -5,6 +5,7 @@ import { commands } from './commands';
 import { runComparison } from './comparison/run-comparison';
 import { runFaults } from './faults/run-faults';
 import { groups } from './groups';
+import { history } from './history';
 import { idle } from './idle';
 import { ingest } from './ingest';
 import { inhibition } from './inhibition';
@@ -17,7 +18,7 @@ import { promql } from './promql';
 import { push } from './push';
 import { read } from './read';
 import { formatGoals, formatTable, toJson } from './report';
-import { history, remoteWrite } from './remote-write';
+import { remoteWrite, samples } from './remote-write';
 import { restart } from './restart';
 import { rules } from './rules';
 import { schedules } from './schedules';
@@ -47,6 +48,7 @@ const RUNS: Record<Exclude<Bench, 'sizing' | 'storm' | 'faults'>, BenchRun> = {
   'metrics-store': metricsStore,
   metrics,
   'remote-write': remoteWrite,
+  samples,
   history,
   scrape,
   push,

@@ -2,7 +2,7 @@ import { sleep } from '../support/wait-for';
 import { type BenchContext, type BenchRun } from './bench-case';
 import { cpuWhile, type MetricsServer, withMetricsServers } from './metrics-servers';
 import { push } from './push';
-import { history, remoteWrite } from './remote-write';
+import { remoteWrite, samples } from './remote-write';
 import { type CaseResult } from './report';
 import { ruleFile } from './rules';
 import { scrape } from './scrape';
@@ -45,7 +45,7 @@ async function checkRules({ name, url }: MetricsServer, count: number): Promise<
   if (evaluated < count) throw new Error(`${name} evaluated only ${evaluated} of ${count} rules`);
 }
 
-const PARTS: readonly BenchRun[] = [remoteWrite, history, scrape, push, ownRules];
+const PARTS: readonly BenchRun[] = [remoteWrite, samples, scrape, push, ownRules];
 
 /** Everything that the metrics source has a goal for, as users run it: the built program with default flags. */
 export const metrics: BenchRun = async (context) => {

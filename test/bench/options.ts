@@ -22,6 +22,7 @@ const BENCHES = [
   'metrics-store',
   'metrics',
   'remote-write',
+  'samples',
   'history',
   'scrape',
   'push',
@@ -106,12 +107,13 @@ Other benchmarks: npm run bench -- BENCH [options]
   commands  tocsin --version and check config, with 1 and 400 receivers; the peer is amtool
   backtest  tocsin backtest of a week with 10 000 alerts, 200 of which fire throughout; no peer
   report    reports over 200 000 timeline events, and the slowest notification meanwhile; no peer
+  history   queries over 35 days of a company's timeline; takes --scale, and --only disk or redis; no peer
   page      the web UI in headless Chromium with 20 000 alerts and 5 000 silences, and with 2 000 routes
   templates rendering a Slack message and a mail, in the process of the benchmark: no server, no peer
   promql    parsing, printing and evaluating expressions, in the process of the benchmark; the peer is Prometheus
   metrics   the metrics source: all of the next five, about 20 minutes. The peer is Prometheus, at the same time
   remote-write  100 000 series every 15 s for 2 min
-  history   an hour of samples at full speed, their size on disk, and a start with them after kill -9
+  samples   an hour of samples at full speed, their size on disk, and a start with them after kill -9
   scrape    100 targets with 1 000 series each, every 15 s for 2.5 min
   push      pushes of metrics to known and to new groups; the peer is Pushgateway
   own-rules  rules without a result on the server's own metrics, every 15 s for 1.5 min
@@ -128,7 +130,7 @@ Their options
   --groups N,…      groups: 1000,10000
   --batch N,…       alerts per request. Default 64,256 for ingest (the others use 256)
   --rules N,…       own-rules: 10000
-  --series N,…      history: 100000
+  --series N,…      samples: 100000
   --minutes N       history: length of what is sent. Default 60
   --connections N   concurrent requests. Default 4
   --json            print the result as JSON

@@ -67,8 +67,7 @@ export const pagingReport: BenchRun = async ({ options, progress }) => {
 async function measureScenario(scenario: Scenario, connections: number): Promise<Values> {
   const sink = await SinkProcess.start();
   const directory = new TempDirectory();
-  // Long events count as several entries, so the default limit would keep fewer than 200,000.
-  const flags = ['--timeline.max-entries=1000000'];
+  const flags: string[] = [];
   if (scenario.people.length > 0) {
     flags.push(`--oncall.file=${directory.write('oncall.yml', formatOnCallFile(scenario.people, sink.url))}`);
   }

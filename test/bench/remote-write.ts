@@ -29,7 +29,7 @@ export const remoteWrite: BenchRun = (context) =>
   });
 
 /** Samples of the last minutes at full speed, their size on disk, and a start with them after `kill -9`. */
-export const history: BenchRun = async (context) => {
+export const samples: BenchRun = async (context) => {
   const results: CaseResult[] = [];
   for (const series of context.options.series ?? [100_000]) results.push(...(await historyOf(context, series)));
   return results;

@@ -56,8 +56,9 @@ describe('tocsin report', () => {
     await old.start('{ route: { receiver: db }, receivers: [{ name: db }] }');
     await old.pass(2 * MINUTE_MS);
     await old.fire(['DiskFull']);
+    await old.pass(10_000);
     const { out } = await tocsin('report', `--notifier.url=${old.url}`);
-    expect(out).toContain('To go back further, raise --timeline.retention or --timeline.max-entries.');
+    expect(out).toContain('To go back further, raise --timeline.retention or --timeline.max-bytes.');
   });
 
   it('shows the pages of each person and alert, and what a longer "for" would have done', async () => {

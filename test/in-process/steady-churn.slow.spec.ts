@@ -20,7 +20,7 @@ const ROUNDS = 18;
 const SLACK = 3;
 
 /** The timeline keeps its long default retention, so that only its length limits it. */
-const OPTIONS = { dataRetentionMs: HOUR_MS, auditRetentionMs: HOUR_MS, timelineMaxEntries: 20 };
+const OPTIONS = { dataRetentionMs: HOUR_MS, auditRetentionMs: HOUR_MS, timelineMaxBytes: 10_240 };
 
 /** One integration accepts every notification, and the other one rejects it for good. */
 const toConfig = (url: string): string => `

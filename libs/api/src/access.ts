@@ -1,3 +1,4 @@
+import type { HistoryStart } from './timeline';
 /** The roles, from the one that may do the least to the one that may do everything. */
 export const ROLES = ['viewer', 'sender', 'responder', 'admin'] as const;
 
@@ -120,7 +121,7 @@ export interface AuditEntry {
 }
 
 /** The response to `GET /api/tocsin/v1/audit`. */
-export interface AuditEntries {
+export interface AuditEntries extends HistoryStart {
   /** Newest first. */
   readonly entries: readonly AuditEntry[];
   /** Whether older entries match, too. To get them, pass the `at` of the last entry as `to`. */

@@ -2,8 +2,8 @@
 export interface Report {
   readonly from: string;
   readonly to: string;
-  /** `timeline` if the timeline begins later than the requested period, so that `from` is later too. */
-  readonly shortenedBy: 'timeline' | null;
+  /** Why `from` is later than requested: the `timeline` begins later, or more pages don't fit into `memory`. */
+  readonly shortenedBy: 'timeline' | 'memory' | null;
   /** Whether the period is shorter because the timeline has deleted old events, and not because Tocsin is new. */
   readonly isCutByRetention: boolean;
   /** The time zone in which the night lasts from 22:00 to 08:00. */
@@ -99,3 +99,7 @@ export interface EscalationDay {
   readonly atNight: number;
   readonly byDay: number;
 }
+
+/** What to tell people about a report that is shortened by `memory`. */
+export const MEMORY_ADVICE =
+  'A longer period has too many notifications for one report. Filter by labels, or give Tocsin more memory.';

@@ -297,9 +297,7 @@ describe('acknowledged alerts', () => {
     await row('DiskFull').first().waitFor({ state: 'detached' });
     await row('HighLoad').click();
     await panel().getByRole('listitem').filter({ hasText: 'jane acknowledged' }).first().waitFor();
-    await panel()
-      .getByRole('button', { name: /^All \d+ event/ })
-      .click();
+    await panel().getByRole('button', { name: 'All events' }).click();
     await panel()
       .getByRole('img', { name: /^Acknowledged: acknowledged .+ to/ })
       .waitFor();

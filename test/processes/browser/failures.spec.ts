@@ -5,6 +5,7 @@ import { postAlerts } from '../../support/alertmanager-api';
 import { anAlert } from '../../support/alerts';
 import { Started } from '../../support/started';
 import { startStandalone, type Tocsin } from '../../support/tocsin';
+import { waitFor } from '../../support/wait-for';
 import { WebhookSink } from '../../support/webhook-sink';
 import { openPage, startBrowser, type WatchedPage } from './browser';
 import { checkLayout } from './page-checks';
@@ -132,6 +133,9 @@ describe('the history of a receiver that rejects everything', () => {
 
   it('has one entry for equal failures, and can start from an earlier time', async () => {
     await postAlerts(tocsin.url, [anAlert({ alertname: 'PageSlow', team: 'web' })]);
+    // The screen refreshes only once a minute.
+    const readFailed = async () => (await fetch(`${tocsin.url}/api/tocsin/v1/timeline/history?kind=failed`)).text();
+    await waitFor('the failure', async () => (await readFailed()).includes('PageSlow'));
     await open('#/history');
     await failures().waitFor();
     expect(await failures().count()).toBe(1);

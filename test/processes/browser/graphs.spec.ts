@@ -67,7 +67,7 @@ describe('graphs', () => {
       const panel = page.getByRole('complementary', { name: 'Alert' });
       await panel.getByText('Fires above 5.').waitFor();
       await panel.locator('canvas').waitFor();
-      await panel.getByRole('button', { name: /^All \d+ event/ }).click();
+      await panel.getByRole('button', { name: 'All events' }).click();
       await panel.getByRole('img', { name: /^Alert: firing/ }).waitFor();
       await panel.getByRole('img', { name: /^team: sent/ }).waitFor();
       await panel.getByRole('img', { name: /^broken: failed/ }).waitFor();
@@ -115,7 +115,7 @@ describe('graphs', () => {
     await postAlerts(tocsin.url, [anAlert({ alertname: 'WithoutQuery' })]);
     const { page } = await openPage(browser, `${tocsin.url}/#/alerts`);
     await page.locator('[data-alert] [data-main]').filter({ hasText: 'WithoutQuery' }).first().click();
-    await page.getByRole('button', { name: /^All \d+ event/ }).click();
+    await page.getByRole('button', { name: 'All events' }).click();
     await page.getByRole('img', { name: /^Alert: firing/ }).waitFor();
     const isLoaded = `performance.getEntriesByType('resource').some(({ name }) => /\\/graph-/.test(name))`;
     expect(await page.evaluate(isLoaded)).toBe(false);

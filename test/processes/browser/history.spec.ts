@@ -141,9 +141,7 @@ describe('the history', () => {
       'Resolved',
       'team notified that it ended',
     ]);
-    await panel()
-      .getByRole('button', { name: /^All \d+ events/ })
-      .click();
+    await panel().getByRole('button', { name: 'All events' }).click();
     await panel().getByText('notification due: first notification').waitFor();
   });
 

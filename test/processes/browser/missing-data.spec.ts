@@ -85,7 +85,7 @@ describe('missing data', () => {
 
     await send('no data for one hour: nobody knows whether this goes on', new Date());
     await panel.getByText('No data for one hour: the problem may still be there.', { exact: true }).waitFor();
-    await panel.getByRole('button', { name: /^All \d+ event/ }).click();
+    await panel.getByRole('button', { name: 'All events' }).click();
     await panel.getByRole('img', { name: /^Alert: .*no data/ }).waitFor();
     expect(await panel.innerText()).not.toContain('Resolved');
     await page.goto(`${tocsin.url}/#/history`);

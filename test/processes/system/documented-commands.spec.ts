@@ -19,6 +19,7 @@ const NOT_RUN: Readonly<Record<string, RegExp>> = {
   'has started this test, or takes minutes': /^npm (test|run build|run bench)\b/,
   'needs a Redis Cluster; scale-out.full.spec.ts has one': /--redis\.prefix=.*redis\+cluster:/s,
   'installs packages; python-client.full.spec.ts runs it': /^(pip install|openapi-python-client) /,
+  'runs for ever; follow-timeline.spec.ts starts one': /^tocsin timeline --follow /,
   'runs for ever; metrics-examples.full.spec.ts starts one': /^vmagent /,
 };
 

@@ -14,6 +14,10 @@ export const audit: RunCommand = async (flags, _args, console) => {
   console.out(formatOutput(flags, response, formatEntries));
   const oldest = response.entries.at(-1);
   if (response.hasMore && oldest) console.err(`There are older entries. To see them, add --to=${oldest.at}\n`);
+  const { historyBeginsAt } = response;
+  if (historyBeginsAt !== undefined && (flags.isSet('from') || flags.isSet('to'))) {
+    console.err(`The audit log begins only at ${formatEventTime(historyBeginsAt)}.\n`);
+  }
   return 0;
 };
 

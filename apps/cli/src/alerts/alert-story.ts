@@ -3,6 +3,7 @@ import { backdateStart, foldPages, MAX_STORY_EVENTS, type StoryEntry, tellStory 
 import type { TimelinePage } from '@tocsin/api/timeline';
 import { listUpcoming } from '@tocsin/api/upcoming';
 import { joinNonEmpty } from '@tocsin/common/text';
+import { DAY_MS } from '@tocsin/common/time/units';
 import { callNotifier } from '../client/call-api';
 import { UsageError } from '../command-line/command';
 import { formatLocalTime } from '../command-line/local-time';
@@ -29,8 +30,14 @@ export async function fetchStory(flags: FlagValues, explanation: Explanation): P
 }
 
 /** Returns no events if the timeline is unavailable, as in a Redis outage. The rest of the explanation still helps. */
-async function fetchEvents(flags: FlagValues, { fingerprint, at }: Explanation): Promise<TimelinePage['events']> {
-  const query = new URLSearchParams({ fingerprint, to: at, limit: String(MAX_STORY_EVENTS) });
+async function fetchEvents(
+  flags: FlagValues,
+  { fingerprint, alert, at }: Explanation,
+): Promise<TimelinePage['events']> {
+  // An alert can arrive before its start, if its sender's clock is ahead.
+  const startMs = Math.min(Date.parse(alert?.startsAt ?? at), Date.parse(at));
+  const from = new Date(Math.max(0, startMs - DAY_MS)).toISOString();
+  const query = new URLSearchParams({ fingerprint, from, to: at, limit: String(MAX_STORY_EVENTS) });
   try {
     const { events } = await callNotifier<TimelinePage>(flags, { path: `/api/tocsin/v1/timeline?${query}` });
     return events;

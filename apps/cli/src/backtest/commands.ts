@@ -6,9 +6,10 @@ import { LOCAL_CONFIG_FLAGS, localConfigFlag } from '../options/local-config';
 import { periodFlags } from '../options/period-flags';
 
 /** The notifier's URL has no default here, because a backtest also works without a notifier. */
-const NOTIFIER_FLAGS = notifierFlags('URL of the notifier with the timeline. Without it, all rules are replayed').map(
-  (flag) => (flag.name === 'notifier.url' ? { ...flag, default: null } : flag),
-);
+const NOTIFIER_FLAGS = notifierFlags(
+  'URL of the notifier with the timeline. Without it, all rules are replayed',
+  '2m',
+).map((flag) => (flag.name === 'notifier.url' ? { ...flag, default: null } : flag));
 
 export const BACKTEST_COMMANDS: readonly Command[] = [
   {

@@ -1,6 +1,8 @@
 import type { Clock } from '@tocsin/common/time/clock';
 
 const WIDTH = 30;
+const SPINNER_FRAMES = '|/-\\';
+const SPINNER_INTERVAL_MS = 150;
 const LOG_INTERVAL_MS = 10_000;
 
 /** Creates a progress bar, which draws nothing unless the output is a terminal. */
@@ -32,4 +34,22 @@ export function createProgressLog(output: Pick<NodeJS.WriteStream, 'write'>, clo
     },
     clear: () => {},
   };
+}
+
+/** Returns the result of `work`. Until then, it shows a spinner if the output is a terminal. */
+export async function showSpinner<T>(
+  output: Pick<NodeJS.WriteStream, 'isTTY' | 'write'>,
+  label: string,
+  work: Promise<T>,
+): Promise<T> {
+  if (!output.isTTY) return work;
+  let frame = 0;
+  const draw = () => output.write(`\r${SPINNER_FRAMES[frame++ % SPINNER_FRAMES.length]} ${label}`);
+  const timer = setInterval(draw, SPINNER_INTERVAL_MS);
+  try {
+    return await work;
+  } finally {
+    clearInterval(timer);
+    output.write('\r\u001b[K');
+  }
 }

@@ -42,7 +42,7 @@ describe('readNotifierOptions', () => {
       webConfigFile: null,
       accessFile: null,
       timelineRetentionMs: 3_024_000_000,
-      timelineMaxEntries: 200_000,
+      timelineMaxBytes: null,
       auditRetentionMs: 400 * 86_400_000,
       redisOutageGraceMs: 30_000,
       storagePath: 'data/',

@@ -10,7 +10,7 @@ export const REPORT_COMMANDS: readonly Command[] = [
     summary: 'Shows who was paged how often, by which alerts, and which rules to change.',
     details:
       'Each MATCHER is name=value, name!=value, name=~regex, or name!~regex. A first argument without an operator is the alert name.',
-    sections: singleSection(...periodFlags('28d'), ...notifierFlags()),
+    sections: singleSection(...periodFlags('28d'), ...notifierFlags('URL of the notifier', '2m')),
     load: async () => (await import('./report')).report,
   },
 ];

@@ -1,5 +1,5 @@
 // Formats a report for a terminal or as Markdown, with the same sentences in both.
-import type { AlertAdvice, AlertLoad, LongerFor, Report } from '@tocsin/api/report';
+import { type AlertAdvice, type AlertLoad, type LongerFor, MEMORY_ADVICE, type Report } from '@tocsin/api/report';
 import { formatCount } from '@tocsin/common/format-count';
 import { joinNonEmpty } from '@tocsin/common/text';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
@@ -57,7 +57,8 @@ function listSummary(
   const sent = formatCount(total.pages, counts === 'pages' ? 'page' : 'notification');
   return [
     `${period}: ${formatCount(total.escalations, 'escalation')}, ${sent}, ${total.atNight} at night`,
-    ...(shortenedBy === null ? [] : [describeLateTimeline(from, isCutByRetention, format)]),
+    ...(shortenedBy === 'timeline' ? [describeLateTimeline(from, isCutByRetention, format)] : []),
+    ...(shortenedBy === 'memory' ? [`The report begins only at ${formatTime(from, format)}. ${MEMORY_ADVICE}`] : []),
     ...gaps.map((gap) => describeGap(gap, format)),
   ];
 }

@@ -7,6 +7,7 @@ import { formatMatchers } from '@tocsin/labels/matchers/matcher';
 import { callNotifier } from '../client/call-api';
 import { parseMatcherArguments } from '../command-line/arguments';
 import type { RunCommand } from '../command-line/command';
+import { showSpinner } from '../command-line/progress-bar';
 import { formatOutput } from '../command-line/text-output';
 import { readPeriod, readZone } from '../command-line/time-flags';
 import { formatReport, formatReportMarkdown } from './report-text';
@@ -24,7 +25,7 @@ export const report: RunCommand = async (flags, args, console) => {
   const query = new URLSearchParams({ ...period, location: toIanaName(zone) });
   if (matchers.length > 0) query.set('filter', formatMatchers(matchers));
   const path = `/api/tocsin/v1/report?${query}`;
-  const result = await callNotifier<Report>(flags, { path });
+  const result = await showSpinner(process.stderr, 'Reading the history', callNotifier<Report>(flags, { path }));
   const format = flags.text('output') === 'markdown' ? formatReportMarkdown : formatReport;
   console.out(formatOutput(flags, result, (shown) => format(shown, { zone, endsNow: toMs >= nowMs })));
   return 0;

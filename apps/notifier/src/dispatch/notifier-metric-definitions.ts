@@ -160,4 +160,12 @@ export const notifierMetrics = {
     'tocsin_timeline_dropped_total',
     'Timeline events that were dropped because storage was unavailable for too long.',
   ),
+  historyBytes: gauge('tocsin_history_size_bytes', 'Size of the compressed part of the timeline or the audit log.', [
+    'log',
+  ]),
+  historyCapacity: gauge(
+    'tocsin_history_capacity_seconds',
+    'How much history fits at its average rate so far, up to its retention.',
+    ['log'],
+  ),
 } as const;

@@ -58,6 +58,8 @@ describe('NotifierMetrics', () => {
     const samples = await scrape();
     for (const { name } of Object.values(notifierMetrics)) {
       if (/^(alertmanager_cluster_(peer_info|alive_messages_total)|tocsin_alert_flood)$/.test(name)) continue;
+      // Until they are measured, 0 would say that no history fits.
+      if (name.startsWith('tocsin_history_')) continue;
       const own = Object.entries(samples).filter(
         ([sample]) => sample.replace(/(_bucket|_count|_sum)?(\{.*)?$/, '') === name,
       );

@@ -18,7 +18,7 @@ import {
 } from '../storage/timeline/rejection';
 import { Timeline } from '../storage/timeline/timeline-event';
 import { TimelineOptions } from '../storage/timeline/timeline-options';
-import { encodeEvent, countEntries } from '../storage/timeline/timeline-store';
+import { countEntries, encodeEvent, getNominalEntries } from '../storage/timeline/timeline-store';
 
 /** The minimum time between two log lines for the same sender and reason. */
 const LOG_INTERVAL_MS = 10 * 60_000;
@@ -32,7 +32,7 @@ const LOG_LIMIT: RateLimit = { burst: 60, perSecond: 1 / 10 };
 /** The limit on timeline events for each sender and reason. */
 const EVENT_LIMIT: RateLimit = { burst: 10, perSecond: 1 / 60 };
 
-/** The fraction of `--timeline.max-entries` that rejections may use within `--timeline.retention`. */
+/** The fraction of the timeline's entries that rejections may use within `--timeline.retention`. */
 const TIMELINE_SHARE = 0.05;
 
 /** The maximum number of timeline entries that rejections may add in one burst. */
@@ -77,14 +77,14 @@ export class RejectedAlertsService {
   private readonly timelineBudget: Budget;
 
   constructor(
-    { timelineMaxEntries, timelineRetentionMs }: TimelineOptions,
+    { timelineMaxBytes, timelineRetentionMs }: TimelineOptions,
     private readonly alertStore: AlertStore,
     private readonly metrics: NotifierMetrics,
     private readonly timeline: Timeline,
     private readonly clock: Clock,
     private readonly log: Log,
   ) {
-    const entries = timelineMaxEntries * TIMELINE_SHARE;
+    const entries = getNominalEntries(timelineMaxBytes) * TIMELINE_SHARE;
     const burst = Math.min(entries, MAX_BURST_ENTRIES);
     this.timelineBudget = new Budget({ burst, perSecond: entries / (timelineRetentionMs / 1_000) });
   }

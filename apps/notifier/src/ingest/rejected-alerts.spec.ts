@@ -14,7 +14,7 @@ function setUp(maxEntries = 200_000) {
   const warnings: unknown[] = [];
   const events: TimelineEvent[] = [];
   const service = new RejectedAlertsService(
-    { timelineMaxEntries: maxEntries, timelineRetentionMs: 48 * HOUR_MS },
+    { timelineMaxBytes: maxEntries * 512, timelineRetentionMs: 48 * HOUR_MS },
     new FakeAlertStore(),
     { alertsRejected: () => undefined } as never,
     { record: (event) => void events.push(event) },

@@ -5,6 +5,7 @@ import { nullLog } from '@tocsin/common/log/log';
 import type { FastifyReply } from 'fastify';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Open } from './access/access.decorator';
+import { EndedSignal } from './ended-signal.decorator';
 import { sendText } from './error.filter';
 import { HttpListeners } from './http-listeners';
 import type { HttpServerOptions } from './http-server-options';
@@ -14,9 +15,18 @@ import { RouteFlags } from './route-flags.controller';
 
 /** Requests to `/slow` that have not received a response yet. */
 const held: (() => void)[] = [];
+const readers: AbortSignal[] = [];
 
 @Controller()
 class ThingsController {
+  @Get('api/v2/history')
+  @Open()
+  @RouteFlags({ hasOwnLimit: true })
+  async history(@EndedSignal() signal: AbortSignal): Promise<void> {
+    readers.push(signal);
+    await once(signal, 'abort');
+  }
+
   @Get('api/v2/fast')
   @Open()
   fast(@Res() reply: FastifyReply): void {
@@ -78,6 +88,17 @@ describe('HttpServer with a limit for GET requests', () => {
     type: 'text/plain; charset=utf-8',
     text: 'Limit of concurrent GET requests reached (2), try again later.\n\n',
   };
+
+  it('limits some routes separately, and tells their handlers when the client has gone', async () => {
+    await start({ getLimit: { max: 2, inFlightChanged: () => {}, refused: () => {} } });
+    const clients = Array.from({ length: 64 }, () => new AbortController());
+    for (const { signal } of clients) fetch(`http://127.0.0.1:${port}/api/v2/history`, { signal }).catch(() => {});
+    await expect.poll(() => readers.length).toBe(64);
+    expect(await call('GET', '/api/v2/history')).toMatchObject({ status: 503 });
+    expect(await call('GET', '/api/v2/fast')).toMatchObject({ status: 200 });
+    for (const client of clients) client.abort();
+    await expect.poll(() => readers.every(({ aborted }) => aborted)).toBe(true);
+  });
 
   it('rejects further requests until others have ended', async () => {
     const inFlight: number[] = [];

@@ -4,6 +4,7 @@ import { AppError } from '@tocsin/common/errors/app-error';
 import { STORAGE_IN_USE } from '@tocsin/common/errors/disk.errors';
 import { type DirectoryLock, lockDirectory, makeDirectory } from '../disk/directory-lock';
 import { DiskStore } from '../disk/disk-store';
+import { getHistoryFilePath } from '../disk/history-file.store';
 import { makeFilesPrivate } from '../disk/private-files.store';
 import { finishReplacing, getStateFilePath } from '../disk/state-file.store';
 
@@ -54,6 +55,11 @@ function swapFiles(staged: string, path: string): string | null {
   const file = getStateFilePath(path);
   const previous = `${file}.before-restore`;
   const hasPrevious = existsSync(file);
+  // The history goes first, because its blocks would hide the restored audit entries that have the same IDs.
+  const history = getHistoryFilePath(path);
+  for (const suffix of ['', '-journal']) {
+    if (existsSync(history + suffix)) renameSync(history + suffix, `${history}.before-restore${suffix}`);
+  }
   renameSync(staged, `${file}.new`);
   if (hasPrevious) {
     rmSync(`${previous}-wal`, { force: true });

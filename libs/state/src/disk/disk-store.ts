@@ -1,19 +1,24 @@
 import { appendFileSync, existsSync, statSync } from 'node:fs';
+import { statfs } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { AppError } from '@tocsin/common/errors/app-error';
 import { STORAGE_FULL, STORAGE_UNUSABLE, STORAGE_WRITE_FAILED } from '@tocsin/common/errors/disk.errors';
 import { callListeners } from '@tocsin/common/errors/isolate';
 import { type Log, type LogFields, nullLog, createFailureLog, describeError } from '@tocsin/common/log/log';
+import type { BlockRequest, BlockTable } from './block-table';
 import {
-  waitForCommitIfPossible,
   DEFERRED_MS,
   type LargeTable,
+  type LogTable,
+  type LogTableName,
   MemoryStore,
   rowId,
   type TextTable,
+  waitForCommitIfPossible,
   type Write,
 } from './disk-table';
 import { type DirectoryLock, isReadOnlyError, lockDirectory, makeDirectory } from './directory-lock';
+import { HISTORY_CORRUPT } from './history-file.store';
 import { type LoadedState, loadState } from './load-state.service';
 import { PackedRows } from './packed-rows.store';
 import { makeFilesPrivate, PRIVATE_FILE_MODE } from './private-files.store';
@@ -48,7 +53,7 @@ const RETRY_MS = 1_000;
 const UNREADABLE_ROWS = 'unreadable-rows.jsonl';
 
 /** The names of all files that a store creates. The directory can also contain files of other programs. */
-const STATE_FILES = /^(?:state\.sqlite|unreadable-rows\.jsonl$)/;
+const STATE_FILES = /^(?:(?:state|history)\.sqlite|unreadable-rows\.jsonl$)/;
 
 /** Maximum size of the file of unreadable rows. */
 const MAX_KEPT_BYTES = 16 * 1_024 * 1_024;
@@ -66,6 +71,7 @@ const MAX_KEPT_BYTES = 16 * 1_024 * 1_024;
 export class DiskStore extends MemoryStore {
   private phase: Phase = { kind: 'working' };
   private readonly failure;
+  private readonly logRows;
   /** Tables whose rows are no longer in memory. */
   private readonly large = new Set<string>();
   /** The writes for the next transaction. Only the newest write of each row is kept. */
@@ -79,7 +85,7 @@ export class DiskStore extends MemoryStore {
 
   private constructor(
     private readonly path: string,
-    { tables, hasLostRows }: LoadedState,
+    { tables, logRows, hasLostRows }: LoadedState,
     private readonly packed: PackedRows,
     private readonly writer: ReturnType<Disk['writer']>,
     /** Null if the disk is read-only. */
@@ -87,6 +93,7 @@ export class DiskStore extends MemoryStore {
     private readonly log: Log,
   ) {
     super(tables, log);
+    this.logRows = logRows;
     if (hasLostRows) this.unreadable.addLost(1);
     this.failure = createFailureLog(log);
     if (lock !== null) return;
@@ -146,6 +153,25 @@ export class DiskStore extends MemoryStore {
     return { ...super.textTable(name), entries, read: (keys) => this.read(name, keys) };
   }
 
+  override logTable(table: LogTableName): LogTable {
+    const loaded = super.logTable(table);
+    const rows = this.logRows?.get(table) ?? loaded.rows;
+    this.logRows?.delete(table);
+    const blocks: BlockTable = {
+      list: (range, count) => this.requestBlocks({ table, action: 'list', range, count }),
+      read: (ids) => this.requestBlocks({ table, action: 'read', ids }),
+      add: async (added) => void (await this.requestBlocks({ table, action: 'add', blocks: added })),
+      deleteBefore: async (before) => void (await this.requestBlocks({ table, action: 'delete', before })),
+    };
+    return { ...loaded, rows, blocks };
+  }
+
+  override async readFreeBytes(): Promise<number> {
+    const stats = await this.waitForDisk(() => statfs(this.path)).catch(() => null);
+    // Some network file systems report no size at all.
+    return stats === null || stats.blocks === 0 ? Infinity : stats.bavail * stats.bsize;
+  }
+
   override beforeCommit(write: () => void, withinMs = DEFERRED_MS): void {
     this.deferred.add(write, withinMs);
   }
@@ -189,13 +215,31 @@ export class DiskStore extends MemoryStore {
   }
 
   private async read(table: string, keys: readonly string[]): Promise<readonly (string | undefined)[]> {
-    if (this.problem === HANGING) throw new AppError(STORAGE_FULL, HANGING);
     const newer = keys.map((key) => this.waiting.get(rowId(table, key)));
-    const stored = await new Promise<readonly (string | undefined)[]>((resolve, reject) => {
-      const overdue = () => reject(new AppError(STORAGE_FULL, HANGING));
-      watched(this.writer.read(table, keys), overdue).then(resolve, reject);
-    });
+    const stored = await this.waitForDisk(() => this.writer.read(table, keys));
     return newer.map((write, at) => (write ? (write[2] ?? undefined) : stored[at]));
+  }
+
+  private async requestBlocks<Value>(request: BlockRequest): Promise<Value[]> {
+    const send = () => this.waitForDisk(() => this.writer.requestBlocks<Value>(request));
+    try {
+      return await send();
+    } catch (error) {
+      if (describeError(error) !== HISTORY_CORRUPT) throw error;
+      this.log.error('The stored history was corrupt; older timeline events and audit entries are lost', {
+        err: HISTORY_CORRUPT,
+      });
+      this.unreadable.addLost(1);
+      return send();
+    }
+  }
+
+  /** Returns the result of a disk operation. Throws if the disk doesn't respond in time. */
+  private async waitForDisk<T>(operate: () => Promise<T>): Promise<T> {
+    if (this.problem === HANGING) throw new AppError(STORAGE_FULL, HANGING);
+    return new Promise((resolve, reject) => {
+      watched(operate(), () => reject(new AppError(STORAGE_FULL, HANGING))).then(resolve, reject);
+    });
   }
 
   private commitSoon(): void {

@@ -12,7 +12,7 @@ const PLAIN_HEAP_SHARE = 1 / 64;
  * The long rows of a large state file, compressed and outside the heap until their table is opened.
  *
  * The file can be many times larger than the state that a running process holds: logs contain outdated lines, equal
- * texts are stored once for each alert, and the timeline and queued samples stay on disk. Without this class, such a
+ * texts are stored once for each alert, and queued samples stay on disk. Without this class, such a
  * state would not fit at startup.
  */
 export class PackedRows {

@@ -2,7 +2,7 @@ import { appendFileSync, existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type * as Sqlite from 'node:sqlite';
 import { pathToFileURL } from 'node:url';
-import { Tables, type Write } from './disk-table';
+import { LOG_TABLES, type RowSize, Tables, type Write } from './disk-table';
 import type { PackedRows } from './packed-rows.store';
 import { PRIVATE_FILE_MODE } from './private-files.store';
 
@@ -28,8 +28,10 @@ const WITHOUT_LOG = 'PRAGMA journal_mode = MEMORY; PRAGMA synchronous = OFF';
 /** Result codes of SQLite. */
 const BUSY = 5;
 const IO_ERROR = 10;
+const CORRUPT = 11;
 const FULL = 13;
 const CANNOT_OPEN = 14;
+const NOT_A_DATABASE = 26;
 
 /** The error message for a store whose files another program has replaced. Only a restart fixes this. */
 export const FILES_REPLACED =
@@ -88,20 +90,34 @@ export class StateFile {
     this.database.exec('DELETE FROM state WHERE false');
   }
 
-  /** Returns all rows except those that `packed` takes. Throws if SQLite finds any corruption. */
-  readAll(packed?: PackedRows): Tables {
+  /**
+   * Returns all rows except those that `packed` takes. With `logRows`, the log tables stay on disk, and that map gets the
+   * sizes of their rows. Throws if SQLite finds any corruption.
+   */
+  readAll(packed?: PackedRows, logRows?: Map<string, RowSize[]>): Tables {
     const [found] = Object.values(this.database.prepare('PRAGMA integrity_check(1)').get() ?? {});
     if (found !== 'ok') throw new Error(String(found));
     const tables = new Tables();
-    for (const row of this.rows()) {
+    for (const table of LOG_TABLES) logRows?.set(table, this.listSizes(table));
+    for (const row of this.rows(logRows ? LOG_TABLES : [])) {
       const [table, key, value] = row;
       if (value === null || !packed?.offer(table, key, value)) tables.apply(row);
     }
     return tables;
   }
 
-  *rows(): Iterable<Write> {
-    for (const { table_name: table, key, value } of this.database.prepare('SELECT * FROM state').iterate()) {
+  private listSizes(table: string): RowSize[] {
+    const query = this.database.prepare(
+      'SELECT key, octet_length(value) AS length FROM state WHERE table_name = ? ORDER BY key',
+    );
+    return Array.from(query.iterate(table), ({ key, length }) => ({ key: String(key), length: Number(length) }));
+  }
+
+  *rows(exceptTables: readonly string[] = []): Iterable<Write> {
+    const query = this.database.prepare(
+      `SELECT * FROM state WHERE table_name NOT IN (${exceptTables.map(() => '?').join()})`,
+    );
+    for (const { table_name: table, key, value } of query.iterate(...exceptTables)) {
       if (typeof table !== 'string' || typeof key !== 'string' || typeof value !== 'string')
         throw new Error('a row has a column that is not a string');
       yield [table, key, value];
@@ -222,13 +238,18 @@ export function isDiskFault(error: unknown): boolean {
   return [IO_ERROR, FULL, CANNOT_OPEN].includes(getResultCode(error));
 }
 
+/** Returns whether the error comes from the contents of the file. */
+export function isCorrupt(error: unknown): boolean {
+  return [CORRUPT, NOT_A_DATABASE].includes(getResultCode(error));
+}
+
 /** Returns SQLite's primary result code, or 0 for any other error. */
 function getResultCode(error: unknown): number {
   return ((error as { errcode?: number }).errcode ?? 0) % 256;
 }
 
 /** Loads `node:sqlite` without the "experimental" warning of early Node.js 24 versions, which users can't act on. */
-function sqlite(): typeof Sqlite {
+export function sqlite(): typeof Sqlite {
   const { emitWarning } = process;
   process.emitWarning = () => undefined;
   try {

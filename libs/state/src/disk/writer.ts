@@ -1,6 +1,7 @@
 import { isMainThread, MessageChannel, type MessagePort, type Worker } from 'node:worker_threads';
 import { describeError } from '@tocsin/common/log/log';
 import { startWorker } from '@tocsin/common/worker/worker-thread';
+import type { BlockRequest } from './block-table';
 import type { Write } from './disk-table';
 
 /**
@@ -15,9 +16,10 @@ export interface WriterOpenMessage {
 
 export type WriterRequest =
   | { readonly kind: 'write' | 'close'; readonly writes: readonly Write[] }
+  | { readonly kind: 'blocks'; readonly request: BlockRequest }
   | { readonly kind: 'read'; readonly table: string; readonly keys: readonly string[] };
 
-export type WriterReply = { readonly values: readonly (string | undefined)[] } | { readonly problem: string };
+export type WriterReply = { readonly values: unknown[] } | { readonly problem: string };
 
 export const WRITER_ENDED = 'state is not persisted until a restart, because the thread for --storage.path has ended';
 
@@ -66,13 +68,21 @@ export class DiskWriter {
     return this.send({ kind: 'read', table, keys });
   }
 
-  /** Closes the file, even if these last writes fail. */
-  async close(writes: readonly Write[]): Promise<void> {
-    if (this.hasEnded || (this.port === null && writes.length === 0)) return;
-    await this.send({ kind: 'close', writes }).finally(() => (this.hasEnded = true));
+  /** Reads or changes the file of blocks in the same directory. */
+  requestBlocks<Value>(request: BlockRequest): Promise<Value[]> {
+    return this.send({ kind: 'blocks', request });
   }
 
-  private async send(request: WriterRequest): Promise<readonly (string | undefined)[]> {
+  /** Closes the file, even if these last writes fail. */
+  async close(writes: readonly Write[]): Promise<void> {
+    const isUnused = this.port === null && writes.length === 0;
+    const closed = this.hasEnded || isUnused ? null : this.send({ kind: 'close', writes });
+    // A later read would open the file again, and keep it locked.
+    this.hasEnded = true;
+    await closed;
+  }
+
+  private async send<Value>(request: WriterRequest): Promise<Value[]> {
     if (this.hasEnded) throw new Error(WRITER_ENDED + endedBecause);
     const port = (this.port ??= this.connect());
     // Keep the process alive until the reply arrives.
@@ -81,7 +91,7 @@ export class DiskWriter {
     const reply = await new Promise<WriterReply>((resolve) => this.pendingReplies.push(resolve));
     if (this.pendingReplies.length === 0) port.unref();
     if ('problem' in reply) throw new Error(reply.problem);
-    return reply.values;
+    return reply.values as Value[];
   }
 
   private connect(): MessagePort {

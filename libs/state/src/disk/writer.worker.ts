@@ -1,11 +1,13 @@
 // The thread that owns the connections to SQLite, and runs the watchdog. It has a bundle of its own, so it imports as
 // little as possible.
 import { open } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { parentPort } from 'node:worker_threads';
 import { describeError } from '@tocsin/common/log/log';
 import { type WatchdogMessage, watchMainThread } from '@tocsin/common/watchdog/watchdog.worker';
 import { rowId, type Write } from './disk-table';
 import { findChange, isSameInode, readIdentities, readLockIdentity } from './file-identity.store';
+import { getHistoryFilePath, HISTORY_CORRUPT, HistoryFile } from './history-file.store';
 import { closeWithoutWriting, createStateFile, FILES_REPLACED, isDiskFull, StateFile } from './state-file.store';
 import type { WriterReply, WriterOpenMessage, WriterRequest } from './writer';
 
@@ -181,9 +183,12 @@ class Writer {
 
 function serve({ file, isNew, port }: WriterOpenMessage): void {
   const writer = new Writer(file, isNew);
+  const history = new HistoryFile(getHistoryFilePath(dirname(file)));
   const handle = (request: WriterRequest): WriterReply => {
     try {
       if (request.kind === 'read') return { values: request.keys.map((key) => writer.read(request.table, key)) };
+      if (request.kind === 'blocks') return { values: history.handle(request.request) };
+      if (request.kind === 'close') history.close();
       try {
         writer.write(request.writes);
       } finally {
@@ -192,6 +197,7 @@ function serve({ file, isNew, port }: WriterOpenMessage): void {
       return { values: [] };
     } catch (error) {
       if (describeError(error) === FILES_REPLACED) return { problem: FILES_REPLACED };
+      if (describeError(error) === HISTORY_CORRUPT) return { problem: HISTORY_CORRUPT };
       if (isDiskFull(error)) return { problem: 'the disk of --storage.path is full' };
       return { problem: `the file system of --storage.path does not work: ${describeError(error)}` };
     }

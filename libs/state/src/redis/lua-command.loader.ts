@@ -76,7 +76,7 @@ export function runLua(
   redis: RedisClient,
   command: LuaCommand,
   keys: readonly string[],
-  args: readonly (string | number)[],
+  args: readonly (string | number | Buffer)[],
 ): Promise<unknown> {
   const guard = preconditions.get(redis)?.();
   if (guard === undefined) return runLuaWithoutPrecondition(redis, command, keys, args);
@@ -99,7 +99,7 @@ export function runLuaWithoutPrecondition(
   redis: RedisClient,
   command: LuaCommand,
   keys: readonly string[],
-  args: readonly (string | number)[],
+  args: readonly (string | number | Buffer)[],
 ): Promise<unknown> {
   checkKeyCount(command, keys);
   const problem = problems.get(redis)?.() ?? null;
@@ -123,7 +123,7 @@ function guarded(command: LuaCommand): LuaCommand {
   }));
 }
 
-type Run = (keyCount: number, ...keysAndArgs: readonly (string | number)[]) => Promise<unknown>;
+type Run = (keyCount: number, ...keysAndArgs: readonly (string | number | Buffer)[]) => Promise<unknown>;
 
 const definedOn = new WeakMap<RedisClient, Map<LuaCommand, Run>>();
 

@@ -65,7 +65,8 @@ export function listRedisWarnings({ info, save }: RedisServerSettings): string[]
   return warnings;
 }
 
-function parseInfo(info: string): Map<string, string> {
+/** Returns the fields in a response to `INFO`. */
+export function parseInfo(info: string): Map<string, string> {
   const facts = new Map<string, string>();
   for (const line of info.split(/\r?\n/)) {
     const colon = line.indexOf(':');

@@ -42,6 +42,7 @@ export class FaultyDisk implements Disk {
     return {
       write,
       read: (table, keys) => real.read(table, keys),
+      requestBlocks: (request) => real.requestBlocks(request),
       close: (writes) => write(writes).finally(() => real.close([])),
     };
   };

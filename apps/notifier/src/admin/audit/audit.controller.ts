@@ -3,7 +3,9 @@ import type { AuditEntries } from '@tocsin/api/access';
 import { type Parsed, QueryPipe } from '@tocsin/http/requests/request.pipe';
 import { countParameter, textParameter, timeParameter } from '@tocsin/http/requests/request.schema';
 import { Requires } from '@tocsin/http/server/access/access.decorator';
+import { EndedSignal } from '@tocsin/http/server/ended-signal.decorator';
 import { Operation } from '@tocsin/http/server/operation.decorator';
+import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import * as z from 'zod';
 import { AuditService } from './audit.service';
 
@@ -28,9 +30,13 @@ export class AuditController {
 
   @Get()
   @Requires('admin', 'Reading the audit log')
+  @RouteFlags({ hasOwnLimit: true })
   @Operation({ id: 'listAuditEntries', summary: 'Lists who changed what, newest first', response: 'AuditEntries' })
-  list(@Query(new QueryPipe(auditQuery)) query: Parsed<typeof auditQuery>): Promise<AuditEntries> {
+  list(
+    @Query(new QueryPipe(auditQuery)) query: Parsed<typeof auditQuery>,
+    @EndedSignal() signal: AbortSignal,
+  ): Promise<AuditEntries> {
     const { login, from, to, limit } = query;
-    return this.audit.list({ login: login || null, fromMs: from, toMs: to, limit });
+    return this.audit.list({ login: login || null, fromMs: from, toMs: to, limit }, signal);
   }
 }

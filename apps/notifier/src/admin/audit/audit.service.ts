@@ -6,6 +6,7 @@ import { createFailureLog, Log } from '@tocsin/common/log/log';
 import { Clock, resultWithin, type Timer } from '@tocsin/common/time/clock';
 import { type Actor, type AuditedChange, type AuditLog, logChange } from '@tocsin/http/server/access/audit-log';
 import { StateConnection } from '../../storage/connection/state-connection';
+import { toHistoryStart } from '../../storage/timeline/event-json';
 import type { TimelineEvent } from '../../storage/timeline/timeline-event';
 import {
   type AuditQuery,
@@ -73,17 +74,25 @@ export class AuditService implements AuditLog {
   }
 
   /** Returns the matching entries, including those that wait on this notifier. Throws if the store is unavailable. */
-  async list(query: AuditQuery): Promise<AuditEntries> {
+  async list(query: AuditQuery, signal?: AbortSignal): Promise<AuditEntries> {
     const search = new AuditSearch(query);
     search.add(this.waiting.toReversed());
-    for await (const batches of this.store.batches(null)) {
+    for await (const batches of this.store.batches({ fromMs: query.fromMs, toMs: query.toMs, signal })) {
       search.add(decodeBatches(batches));
       if (search.isCompleteAt(batches.at(-1)?.keptAtMs ?? Infinity)) break;
     }
-    // The store deletes old entries only when it gets a new one.
+    // The store deletes old entries only in whole blocks.
     const retentionMs = this.options.auditRetentionMs;
     const kept = search.events.filter(({ atMs }) => atMs >= this.clock.nowMs() - retentionMs);
-    return { entries: kept.slice(0, query.limit).map(toAuditEntry), hasMore: kept.length > query.limit, retentionMs };
+    const hasMore = kept.length > query.limit;
+    const start = hasMore ? null : await this.store.readStart();
+    const beginsAtMs = start && Math.max(start.atMs, this.clock.nowMs() - retentionMs);
+    return {
+      entries: kept.slice(0, query.limit).map(toAuditEntry),
+      hasMore,
+      retentionMs,
+      ...toHistoryStart(beginsAtMs, query.fromMs),
+    };
   }
 
   /** Makes a last attempt to store the waiting entries. */
@@ -123,7 +132,7 @@ export class AuditService implements AuditLog {
   private async requeueLostEntries(): Promise<void> {
     const oldestMs = Math.min(...this.remembered.map(({ atMs }) => atMs));
     const lostByKey = new Map(this.remembered.map((event) => [getAuditKey(event), event]));
-    for await (const batches of this.store.batches(null)) {
+    for await (const batches of this.store.batches()) {
       for (const event of decodeBatches(batches)) lostByKey.delete(getAuditKey(event));
       if (lostByKey.size === 0 || batches.some(({ keptAtMs }) => keptAtMs < oldestMs)) break;
     }

@@ -26,7 +26,13 @@ export async function replaceRedisState(backend: RedisBackend, fill: () => Promi
   await rejectRunningInstances(backend);
   const oldEpoch = (await redis.commands.get(keys.epoch())) ?? '';
   // A restore adds to these keys instead of replacing them.
-  const merged = [keys.pushedGroups(), keys.pushedGroupChanges(), keys.audit()];
+  const merged = [
+    keys.pushedGroups(),
+    keys.pushedGroupChanges(),
+    keys.audit(),
+    keys.blocks('audit'),
+    keys.blockIndex('audit'),
+  ];
   const kept = new Set([keys.epoch(), keys.alertPosition(), ...merged]);
   const oldKeys = (await listKeys(backend)).filter((key) => !kept.has(key));
 

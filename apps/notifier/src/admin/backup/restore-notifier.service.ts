@@ -71,7 +71,7 @@ function toEncodedKind(table: string): RowKind<EncodedRow> {
 /** Returns the keys of the audit entries that the store already has. */
 async function listAuditKeys({ audit }: RestorePorts): Promise<Set<string>> {
   const keys = new Set<string>();
-  for await (const batches of audit.batches(null)) {
+  for await (const batches of audit.batches()) {
     for (const event of decodeBatches(batches)) keys.add(getAuditKey(event));
   }
   return keys;

@@ -34,7 +34,7 @@ export interface RestorePorts {
 /** Opens the stores that a restore writes to, in SQLite or Redis. */
 export function openRestorePorts(backend: Backend): RestorePorts {
   // A restore doesn't know `--audit.retention`, so this retention reaches back to 1970. The notifier applies the flag.
-  const audit = openAuditStore(backend, backend.clock.nowMs());
+  const audit = openAuditStore(backend, backend.clock.nowMs(), new UnreadableRows(nullLog));
   return { audit, ...(backend.kind === 'embedded' ? openOnDisk(backend) : openInRedis(backend)) };
 }
 

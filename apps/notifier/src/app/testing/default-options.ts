@@ -30,7 +30,7 @@ export const DEFAULT_OPTIONS: Omit<NotifierOptions, 'configFile' | 'instance' | 
   timelineRetentionMs: 3_024_000_000,
   evaluator: () => null,
   hasTrends: true,
-  timelineMaxEntries: 200_000,
+  timelineMaxBytes: null,
   auditRetentionMs: 400 * 86_400_000,
   redisOutageGraceMs: 30_000,
   storagePath: null,

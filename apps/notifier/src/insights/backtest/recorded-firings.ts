@@ -38,8 +38,12 @@ const MAX_LEAD_MS = DAY_MS;
  * Only the event about an alert's end has its labels. So an alert without such an event is taken from `current`, and is
  * left out if it isn't there either, which happens if the timeline has a gap.
  */
-export function listRecordedFirings(events: readonly TimelineEvent[], current: readonly CurrentAlert[]): Firing[] {
-  const byFingerprint = runToCompletion(collectRecordedFirings(events, current, events[0]?.atMs ?? -Infinity));
+export function listRecordedFirings(
+  events: readonly TimelineEvent[],
+  current: readonly CurrentAlert[],
+  oldestMs = events[0]?.atMs ?? -Infinity,
+): Firing[] {
+  const byFingerprint = runToCompletion(collectRecordedFirings(events, current, oldestMs));
   return [...byFingerprint.values()].flat().sort(compareReceived);
 }
 

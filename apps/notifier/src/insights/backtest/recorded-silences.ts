@@ -42,7 +42,7 @@ export function* collectRecordedSilences(events: readonly TimelineEvent[]): Slic
 const MATCHER_SET = /\{(?:[^"{}]|"(?:[^"\\]|\\.)*")*\}/gsy;
 
 /** Parses a text such as `{a="1"} or {b="2"}`. It leaves out a set that it can't parse. */
-function parseMatcherSets(text: string): Silence['matcherSets'] {
+export function parseMatcherSets(text: string): Silence['matcherSets'] {
   const sets: Silence['matcherSets'][number][] = [];
   for (let start = 0; start < text.length; start = MATCHER_SET.lastIndex + ' or '.length) {
     MATCHER_SET.lastIndex = start;

@@ -14,6 +14,8 @@ import { listRecordedSilences, type PastSilence } from './recorded-silences';
 export interface NotifierHistory {
   /** Timeline events, oldest first. */
   readonly events: readonly TimelineEvent[];
+  /** When the timeline begins, in epoch ms. Default: the time of the first event. */
+  readonly beginsAtMs?: number | undefined;
   readonly alerts: readonly CurrentAlert[];
   readonly silences: readonly PastSilence[];
   readonly overriddenShifts: readonly OverriddenShift[];
@@ -59,8 +61,8 @@ interface RecordingGap extends Period {
 export const NO_HISTORY: NotifierHistory = { events: [], alerts: [], silences: [], overriddenShifts: [] };
 
 /** Extracts the alerts, and what people did about them, from a notifier's history. */
-export function buildRecording({ events, alerts, silences, overriddenShifts }: NotifierHistory): Recording {
-  const firings = new FiringIndex(listRecordedFirings(events, alerts));
+export function buildRecording({ events, beginsAtMs, alerts, silences, overriddenShifts }: NotifierHistory): Recording {
+  const firings = new FiringIndex(listRecordedFirings(events, alerts, beginsAtMs));
   return {
     firings,
     silences: listRecordedSilences(events, silences),

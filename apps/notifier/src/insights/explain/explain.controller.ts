@@ -3,6 +3,7 @@ import type * as api from '@tocsin/api/explanation';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { BodyPipe, type Parsed } from '@tocsin/http/requests/request.pipe';
 import { Requires } from '@tocsin/http/server/access/access.decorator';
+import { EndedSignal } from '@tocsin/http/server/ended-signal.decorator';
 import { Operation } from '@tocsin/http/server/operation.decorator';
 import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import { NO_DATA } from '@tocsin/labels/alert';
@@ -45,8 +46,9 @@ export class ExplainController {
   })
   async post(
     @Body(new BodyPipe(explainRequest)) { labels, at, exact }: Parsed<typeof explainRequest>,
+    @EndedSignal() signal: AbortSignal,
   ): Promise<api.Explanation> {
-    return explanationJson(await this.service.explain(labels, at, exact));
+    return explanationJson(await this.service.explain(labels, at, exact, signal));
   }
 }
 

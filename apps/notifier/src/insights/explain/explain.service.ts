@@ -51,11 +51,11 @@ export class ExplainService {
    * Explains the alert with the labels that a user typed, at `atMs` or now if that is null. Unless `isExact` is true,
    * the alert may have additional labels. Throws an `InvalidQueryError` if `atMs` is more than a year ahead.
    */
-  async explain(typed: Labels, atMs: number | null, isExact = false): Promise<Explanation> {
+  async explain(typed: Labels, atMs: number | null, isExact = false, signal?: AbortSignal): Promise<Explanation> {
     const { sources, ruleChecks, clock } = this;
     const aheadMs = atMs === null ? 0 : atMs - clock.nowMs();
     if (aheadMs > MAX_LOOKAHEAD_MS) throw new InvalidQueryError('at: expected a time at most a year from now');
-    if (atMs !== null && aheadMs < 0) return this.explainEarlier(typed, atMs, isExact);
+    if (atMs !== null && aheadMs < 0) return this.explainEarlier(typed, atMs, isExact, signal);
     const [typedRules, configs] = await Promise.all([
       atMs === null ? this.findRules(typed) : NOT_ASKED,
       this.configs.load(),
@@ -112,9 +112,14 @@ export class ExplainService {
   }
 
   /** Explains a past time with the alerts, silences, and notifications of that time, which come from the timeline. */
-  private async explainEarlier(typed: Labels, atMs: number, isExact: boolean): Promise<Explanation> {
+  private async explainEarlier(
+    typed: Labels,
+    atMs: number,
+    isExact: boolean,
+    signal?: AbortSignal,
+  ): Promise<Explanation> {
     const { sources, ruleChecks } = this;
-    const [state, configs] = await Promise.all([this.past.loadState(atMs), this.configs.load()]);
+    const [state, configs] = await Promise.all([this.past.loadState(atMs, signal), this.configs.load()]);
     const known = { alerts: state.alerts, rules: NOT_ASKED, nowMs: atMs };
     const question = { ...lookUpAlert(typed, known, isExact), nowMs: atMs };
     const source = { ...sources.read(question, atMs), ...state, acknowledgements: new Map(), ended: null };

@@ -25,7 +25,7 @@ export interface RecordedPage extends DeliveredPage {
 export class ReportTimeline {
   /** By the ID of the alert group. The pages are in no particular order. */
   readonly pagesByGroup = new Map<string, RecordedPage[]>();
-  /** The time of the oldest event that was added, in epoch ms. Infinity if there is none. */
+  /** How far back the timeline was read, in epoch ms. Infinity if it is empty. */
   oldestMs = Infinity;
   private readonly others: TimelineEvent[] = [];
 
@@ -39,11 +39,17 @@ export class ReportTimeline {
       this.others.push(event);
       return;
     }
+    const page = this.readPage(event);
+    if (page !== null) appendTo(this.pagesByGroup, page.group, page);
+  }
+
+  /** Returns the page that a `delivered` event reports, or null if it reports none. */
+  readPage(event: TimelineEvent): RecordedPage | null {
     const page = this.isPerson === null ? readNotification(event) : toDeliveredPage(event, this.isPerson);
-    if (page === null) return;
+    if (page === null) return null;
     const { atMs, receiver, group, fingerprints } = page;
     const groupLabels = getDeliveryDetail(event).groupLabels;
-    appendTo(this.pagesByGroup, group, { atMs, receiver, group, fingerprints, groupLabels });
+    return { atMs, receiver, group, fingerprints, groupLabels };
   }
 
   /** Returns the events that aren't about delivered notifications, oldest first. */

@@ -8,8 +8,10 @@ import { LOCAL, loadZone } from '@tocsin/go/time/zone';
 import { type Parsed, QueryPipe } from '@tocsin/http/requests/request.pipe';
 import { matchersParameter, parameter } from '@tocsin/http/requests/request.schema';
 import { Requires } from '@tocsin/http/server/access/access.decorator';
+import { EndedSignal } from '@tocsin/http/server/ended-signal.decorator';
 import { badRequest } from '@tocsin/http/server/http.errors';
 import { Operation } from '@tocsin/http/server/operation.decorator';
+import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import { compileQueryMatchers } from '@tocsin/labels/matchers/matcher';
 import * as z from 'zod';
 import type { ReportQuery } from './build-report';
@@ -47,26 +49,34 @@ export class ReportController {
 
   @Get()
   @Requires('viewer')
+  @RouteFlags({ hasOwnLimit: true })
   @Operation({
     id: 'getReport',
     summary: 'Counts the pages of a period by person and by alert, and suggests changes to noisy rules',
     response: 'Report',
   })
-  async get(@Query(new QueryPipe(reportQuery)) query: Parsed<typeof reportQuery>): Promise<Report> {
-    const { report } = await this.reports.build(toReportQuery(query, this.clock.nowMs()));
+  async get(
+    @Query(new QueryPipe(reportQuery)) query: Parsed<typeof reportQuery>,
+    @EndedSignal() signal: AbortSignal,
+  ): Promise<Report> {
+    const { report } = await this.reports.build(toReportQuery(query, this.clock.nowMs()), signal);
     return report;
   }
 
   @Get('insights')
   @Requires('viewer')
+  @RouteFlags({ hasOwnLimit: true })
   @Operation({
     id: 'getInsights',
     summary: 'Returns the report with the pages of each night, and the replay of one suggestion',
     isInternal: true,
     response: 'Insights',
   })
-  async insights(@Query(new QueryPipe(reportQuery)) query: Parsed<typeof reportQuery>): Promise<Insights> {
-    const { report, ...details } = await this.reports.build(toReportQuery(query, this.clock.nowMs()));
+  async insights(
+    @Query(new QueryPipe(reportQuery)) query: Parsed<typeof reportQuery>,
+    @EndedSignal() signal: AbortSignal,
+  ): Promise<Insights> {
+    const { report, ...details } = await this.reports.build(toReportQuery(query, this.clock.nowMs()), signal);
     return { ...report, ...details };
   }
 }

@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import type { Rules } from '@tocsin/api/rules';
-import type { TimelineKind } from '@tocsin/api/timeline';
+import { readHeapLimitBytes } from '@tocsin/common/lifecycle/heap';
 import { Clock } from '@tocsin/common/time/clock';
-import { runInSlices } from '@tocsin/common/time/slices';
+import { pause, runInSlices } from '@tocsin/common/time/slices';
 import { DAY_MS } from '@tocsin/common/time/units';
 import { isResolved } from '@tocsin/labels/alert';
 import pLimit from 'p-limit';
@@ -11,13 +11,18 @@ import { EvaluatorClient, loadData } from '../../evaluator-api/evaluator.client'
 import { AlertStore } from '../../storage/alerts/alert-store';
 import type { NotifyReason } from '../../storage/notifications/notification-record';
 import { buildTimedOutEvents } from '../../storage/timeline/alert-events';
-import { createPersonTest } from '../../storage/timeline/pages';
-import { TimelineQueriesService } from '../../storage/timeline/timeline-queries.service';
+import { createPersonTest, MAY_BE_PAGE } from '../../storage/timeline/pages';
+import { STOP, TimelineQueriesService } from '../../storage/timeline/timeline-queries.service';
 import { buildReport, type BuiltReport, type ReportQuery, type ReportSource } from './build-report';
 import { readKnownRules, RULES_PATH } from './known-rules';
+import { ReportCollector } from './report-collector';
 import { ReportTimeline } from './report-timeline';
 
-const KINDS: readonly TimelineKind[] = ['received', 'delivered', 'acknowledgement', 'silence', 'system'];
+/** A report that needs more memory covers only the end of its period. */
+const MAX_BYTES = 0.4 * readHeapLimitBytes();
+
+/** Retries and delayed contact methods can deliver a page this long after the period. */
+const LAG_MS = DAY_MS;
 
 /** Up to half of all notifications have this reason. None of them is a page, so the search skips them unparsed. */
 const RESOLVED_REASON: NotifyReason = 'all alerts resolved';
@@ -28,7 +33,7 @@ const LEAD_MS = DAY_MS;
 /** Builds reports in short slices, so that notifications are not delayed. */
 @Injectable()
 export class ReportService {
-  /** A report holds the events of its period in memory, so only one is built at a time. */
+  /** A report holds the pages of its period in memory, so only one is built at a time. */
   private readonly oneAtATime = pLimit(1);
 
   constructor(
@@ -40,14 +45,25 @@ export class ReportService {
   ) {}
 
   /** Builds the report of a period. If the evaluator is unavailable, the advice doesn't take the rules into account. */
-  build(query: ReportQuery): Promise<BuiltReport> {
+  build(query: ReportQuery, signal?: AbortSignal): Promise<BuiltReport> {
     return this.oneAtATime(async () => {
-      const source = await this.readSource(query.fromMs);
-      return runInSlices(buildReport(source, query));
+      signal?.throwIfAborted();
+      const [{ fromMs, ...source }, rules] = await Promise.all([
+        this.readTimeline(query, signal),
+        loadData<Rules>(this.evaluator, RULES_PATH),
+      ]);
+      const work = buildReport({ ...source, rulesByName: readKnownRules(rules) }, { ...query, fromMs });
+      const built = await runInSlices(work, { pause: () => pause().then(() => signal?.throwIfAborted()) });
+      return fromMs === query.fromMs ? built : { ...built, report: { ...built.report, shortenedBy: 'memory' } };
     });
   }
 
-  private async readSource(fromMs: number): Promise<ReportSource> {
+  /** Reads the pages, and then only the events that concern them. `fromMs` is later if not all pages fit. */
+  private async readTimeline(
+    query: ReportQuery,
+    signal: AbortSignal | undefined,
+  ): Promise<Omit<ReportSource, 'rulesByName'> & { fromMs: number }> {
+    const { queries } = this;
     const nowMs = this.clock.nowMs();
     // Read the alerts before the timeline. In the other order, an alert that ends in between would be in neither.
     const stored = Object.groupBy(this.alertStore.alerts.values(), (alert) => {
@@ -55,21 +71,28 @@ export class ReportService {
     });
     const { config } = this.active;
     const timeline = new ReportTimeline(config.people.length === 0 ? null : createPersonTest(config));
+    let fromMs = query.fromMs - LEAD_MS;
+    const collector = new ReportCollector(timeline, query, await queries.findAlerts(query.matchers, fromMs, signal));
+    const deliveries = { kinds: ['delivered'], toMs: query.toMs + LAG_MS, exceptReason: RESOLVED_REASON } as const;
+    const linePattern = timeline.isPerson === null ? undefined : MAY_BE_PAGE;
+    await queries.forEach({ ...deliveries, linePattern, fromMs, signal }, (event) => {
+      collector.addDelivery(event);
+      if (collector.bytes <= MAX_BYTES) return undefined;
+      fromMs = Math.min(event.atMs, query.toMs);
+      return STOP;
+    });
+
     // An alert that ended after its last update has timed out. The timeline records that only at its group's next
     // flush, so add those events here.
     const timedOut = (stored.ended ?? []).filter(({ endsAtMs, updatedAtMs }) => endsAtMs > updatedAtMs);
-    for (const event of buildTimedOutEvents('', timedOut, nowMs)) timeline.add(event);
-    const filter = { kinds: KINDS, fromMs: fromMs - LEAD_MS, exceptReason: RESOLVED_REASON };
-    const [oldestBatchMs, rules] = await Promise.all([
-      this.queries.forEach(filter, (event) => timeline.add(event)),
-      loadData<Rules>(this.evaluator, RULES_PATH),
-    ]);
-    return {
-      timeline,
-      // A batch is stored a little later than its events happened.
-      beginsAtMs: oldestBatchMs === null ? null : Math.min(oldestBatchMs, timeline.oldestMs),
-      alerts: stored.firing ?? [],
-      rulesByName: readKnownRules(rules),
-    };
+    for (const event of buildTimedOutEvents('', timedOut, nowMs)) collector.addAlertEvent(event);
+    const ofAlerts = { kinds: ['received', 'acknowledgement'], alerts: collector.paged, isChangesOnly: true } as const;
+    await queries.forEach({ ...ofAlerts, fromMs, signal }, (event) => collector.addAlertEvent(event));
+    const alerts = collector.finishAlerts(stored.firing ?? []);
+    await queries.forEach({ kinds: ['silence', 'system'], fromMs, signal }, (event) => collector.addOther(event));
+
+    const beginsAtMs = await queries.findStartAfter(fromMs);
+    timeline.oldestMs = beginsAtMs ?? fromMs;
+    return { timeline, beginsAtMs, alerts, fromMs: Math.max(fromMs, query.fromMs) };
   }
 }

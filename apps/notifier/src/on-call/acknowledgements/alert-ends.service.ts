@@ -42,7 +42,7 @@ export class AlertEndsService {
   private async haveResolvedInTimeline(fingerprints: ReadonlySet<string>, fromMs: number): Promise<boolean> {
     const unseen = new Set(fingerprints);
     let resolved = 0;
-    await this.timeline.forEach({ kinds: ['received'], fromMs }, (event) => {
+    await this.timeline.forEach({ kinds: ['received'], alerts: fingerprints, fromMs }, (event) => {
       if (event.kind !== 'received') return;
       const { change, because } = event.detail ?? {};
       if (change !== 'started' && change !== 'resolved') return;

@@ -1,38 +1,86 @@
+import { randomBytes } from 'node:crypto';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
+import { DiskStore } from '@tocsin/state/disk/disk-store';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { DiskTimeline } from './disk-timeline.store';
-import { ENTRY_LENGTH, PAGE_ENTRIES } from './timeline-store';
-import { CONTRACT_LIMITS, describeTimelineStore } from './timeline-store.contract';
+import { MIB } from './timeline-store';
+import {
+  aLog,
+  appendNumbered,
+  CONTRACT_LIMITS,
+  describeTimelineStore,
+  listNumbers,
+  maintainFully,
+} from './timeline-store.contract';
 
 const open = (store: MemoryStore, clock = new FakeClock()) =>
-  new DiskTimeline({ store, clock, limits: CONTRACT_LIMITS });
+  new DiskTimeline({ store, name: 'timeline', clock, limits: CONTRACT_LIMITS });
 
-describeTimelineStore('embedded', async () => {
-  const store = new MemoryStore();
+async function openOnDisk() {
+  const path = mkdtempSync(join(tmpdir(), 'tocsin-timeline-'));
   const clock = new FakeClock();
+  let store = await DiskStore.open(path);
+  onTestFinished(() => store.close().finally(() => rmSync(path, { recursive: true })));
+  const reopen = async (whileClosed?: (path: string) => void) => {
+    await store.close();
+    whileClosed?.(path);
+    store = await DiskStore.open(path);
+    return open(store, clock);
+  };
   const timeline = open(store, clock);
-  return { a: timeline, b: timeline, clock, reopen: async () => open(store, clock) };
-});
+  return { a: timeline, b: timeline, clock, reopen, countUnreadable: () => store.unreadable.count };
+}
+
+describeTimelineStore('embedded', openOnDisk);
 
 describe('DiskTimeline', () => {
-  it('reads large batches a few at a time', async () => {
-    const limits = { ...CONTRACT_LIMITS, maxEntries: 1_000_000 };
-    const timeline = new DiskTimeline({ store: new MemoryStore(), clock: new FakeClock(), limits });
-    const message = 'x'.repeat(0.3 * PAGE_ENTRIES * ENTRY_LENGTH);
-    for (let batch = 0; batch < 7; batch++) await timeline.append([{ atMs: 0, kind: 'system', message }]);
-    const lengths = [];
-    for await (const page of timeline.batches(null)) lengths.push(page.length);
-    expect(lengths).toEqual([3, 3, 1]);
+  it('repeats nothing after a crash between storing a block and deleting its rows', async () => {
+    const { a, reopen } = await openOnDisk();
+    await appendNumbered(a, 5);
+    vi.spyOn(a, 'deleteBatches').mockRejectedValue(new Error('crash'));
+    await expect(aLog(a).maintain(0)).rejects.toThrow('crash');
+    const reopened = await reopen();
+    await appendNumbered(reopened, 3, 5);
+    await maintainFully(aLog(reopened), 0);
+    expect(await listNumbers(aLog(reopened).batches())).toEqual([7, 6, 5, 4, 3, 2, 1, 0]);
+  });
+
+  it.each([
+    ['history.sqlite', [4, 3]],
+    ['state.sqlite', [4, 2, 1, 0]],
+  ])('goes on with the other file if %s is corrupt', async (file, numbers) => {
+    const { a, reopen, countUnreadable } = await openOnDisk();
+    await appendNumbered(a, 4);
+    await maintainFully(aLog(a), 0);
+    const reopened = await reopen((path) => writeFileSync(join(path, file), 'x'.repeat(10_000)));
+    await appendNumbered(reopened, 1, 4);
+    expect(await listNumbers(aLog(reopened).batches())).toEqual(numbers);
+    expect(countUnreadable()).toBe(1);
+  });
+
+  it('gives way on a full disk down to 16 MiB, unless it must keep everything', async () => {
+    const store = new MemoryStore();
+    store.readFreeBytes = async () => 0;
+    const timeline = open(store);
+    const message = randomBytes(MIB).toString('base64');
+    for (let atMs = 0; atMs < 19; atMs++) await timeline.append([{ atMs, kind: 'system', message }]);
+    const measureMib = async (givesWay: boolean) => {
+      const log = aLog(timeline, { maxBytes: null, givesWay });
+      await maintainFully(log, 0);
+      return Math.floor((await log.readUsage(0)).bytes / MIB);
+    };
+    expect([await measureMib(false), await measureMib(true)]).toEqual([18, 16]);
   });
 
   it('returns events even if the commit fails', async () => {
     const store = new MemoryStore();
     store.committed = () => Promise.reject(new Error('the disk is full'));
     const timeline = open(store);
-    await timeline.append([{ atMs: 0, kind: 'system', message: 'x' }]);
-    const pages = [];
-    for await (const page of timeline.batches(null)) pages.push(...page.map(({ text }) => text));
-    expect(pages).toEqual([expect.stringContaining('"x"')]);
+    await appendNumbered(timeline, 1);
+    expect(await listNumbers(aLog(timeline).batches())).toEqual([0]);
   });
 });

@@ -7,3 +7,10 @@ export function toEventJson(event: TimelineEvent): api.TimelineEvent {
   const { atMs, state: _, ...fields } = event;
   return { at: formatRfc3339Millis(atMs), ...fields };
 }
+
+/** Says where the history begins if a period from `fromMs` reaches further back. A null `fromMs` always does. */
+export function toHistoryStart(beginsAtMs: number | null, fromMs: number | null = null): api.HistoryStart {
+  return beginsAtMs !== null && beginsAtMs > (fromMs ?? -Infinity)
+    ? { historyBeginsAt: formatRfc3339Millis(beginsAtMs) }
+    : {};
+}

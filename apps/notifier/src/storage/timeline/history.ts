@@ -1,6 +1,6 @@
 // Builds the History screen's rows by joining the timeline events of a period by alert.
 import * as api from '@tocsin/api/timeline';
-import { countIf, getOrAdd, unique } from '@tocsin/common/collections';
+import { countIf, getOrAdd, sumBy, unique } from '@tocsin/common/collections';
 import { ascending, descending } from '@tocsin/common/order';
 import { truncateRunes } from '@tocsin/common/text';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
@@ -31,8 +31,10 @@ export interface HistoryQuery extends Pick<TimelineFilter, 'fingerprint' | 'kind
 interface Trace {
   /** One entry for each time that the alert fired. */
   readonly alerts: api.EndedAlert[];
-  /** Newest first. Events after the period are included, because they show how the alert ended. */
+  /** The events of the period, newest first. */
   readonly events: TimelineEvent[];
+  /** The events after the period that show how the alert ended, or name someone new. */
+  readonly later: TimelineEvent[];
 }
 
 const MAX_ALERTS = 50;
@@ -41,28 +43,95 @@ const MAX_DESCRIPTION_LENGTH = 500;
 const MAX_PAGES = 1_000;
 
 /** Returns whether the history uses an event. It ignores test notifications and flushes that suppressed nothing. */
-export function isForHistory(event: TimelineEvent): boolean {
+function isForHistory(event: TimelineEvent): boolean {
   if (event.kind === 'verdict') return readSuppressionText(event) !== null;
   return event.kind === 'failed' ? api.isFailedNotification(event) : !api.isTestNotification(event);
 }
 
-/** Builds the history from `events` (newest first) and the alerts that are still `stored`. */
+// The approximate memory that a history needs for each alert, event, firing, and mention of an alert in an event.
+const TRACE_BYTES = 600;
+const EVENT_BYTES = 350;
+const FIRING_BYTES = 700;
+const MENTION_BYTES = 40;
+
+/** Collects what the history needs about the alerts of a period. Add its events first, each part newest first. */
+export class HistoryTraces {
+  readonly byFingerprint = new Map<string, Trace>();
+  /** The estimated memory of what has been collected. */
+  bytes = 0;
+
+  constructor(private readonly question: HistoryQuery) {}
+
+  /** Adds an event of the period. With `selected`, only those of its alerts count. */
+  add(event: TimelineEvent, selected?: ReadonlySet<string>): void {
+    if (!isForHistory(event)) return;
+    const reduced = reduceEvent(event);
+    const known = this.byFingerprint.size;
+    const { fingerprints = [] } = event;
+    for (const fingerprint of fingerprints) {
+      if (selected?.has(fingerprint) === false) continue;
+      getOrAdd(this.byFingerprint, fingerprint, () => ({ alerts: [], events: [], later: [] })).events.push(reduced);
+    }
+    this.bytes += EVENT_BYTES + MENTION_BYTES * fingerprints.length + TRACE_BYTES * (this.byFingerprint.size - known);
+    for (const alert of api.listEndedAlerts(event)) this.addFiring(alert);
+  }
+
+  /** Adds an alert that is stored or has ended, if the period has events about it. */
+  addFiring(alert: api.EndedAlert): void {
+    const trace = this.byFingerprint.get(alert.fingerprint);
+    const isAfterPeriod = alert.startsAtMs > (this.question.toMs ?? Infinity);
+    if (trace === undefined || (isAfterPeriod && trace.alerts.length > 0)) return;
+    trace.alerts.push(alert);
+    this.bytes += FIRING_BYTES + sumBy(Object.values(alert.annotations), ({ length }) => length);
+  }
+
+  /** Adds an event after the period. The stored alerts must have been added. */
+  addLater(event: TimelineEvent): void {
+    for (const alert of api.listEndedAlerts(event)) this.addFiring(alert);
+    if (event.kind === 'received' || !isForHistory(event)) return;
+    let reduced: TimelineEvent | undefined;
+    for (const fingerprint of event.fingerprints ?? []) {
+      const trace = this.byFingerprint.get(fingerprint);
+      if (trace !== undefined && this.isWorthKeeping(event, trace)) trace.later.push((reduced ??= reduceEvent(event)));
+    }
+  }
+
+  /** Returns the alerts whose later notifications matter: they can end a suppression, or have the searched name. */
+  listNeedingNotifications(): Set<string> {
+    const found = new Set<string>();
+    for (const [fingerprint, { events, later }] of this.byFingerprint) {
+      const wasSuppressed = [...events, ...later].some(({ kind }) => kind === 'verdict');
+      if (wasSuppressed || this.question.text !== null) found.add(fingerprint);
+    }
+    return found;
+  }
+
+  /** Returns whether a later event is an acknowledgement, names someone new, or is the last one before the alert's end. */
+  private isWorthKeeping({ kind, atMs, receiver }: TimelineEvent, { alerts, later }: Trace): boolean {
+    const { toMs, text } = this.question;
+    if (kind === 'acknowledgement' || (text !== null && later.every((one) => one.receiver !== receiver))) return true;
+    const isLastBefore = (endsAtMs: number): boolean =>
+      atMs <= endsAtMs && !later.some((one) => one.atMs >= atMs && one.atMs <= endsAtMs);
+    return alerts.some(({ startsAtMs, endsAtMs }) => startsAtMs <= (toMs ?? Infinity) && isLastBefore(endsAtMs));
+  }
+}
+
+/** Drops what the history doesn't show from the two most common kinds of events. */
+function reduceEvent(event: TimelineEvent): TimelineEvent {
+  const { atMs, kind, detail, fingerprints = [], group = '', receiver = '', integration = '' } = event;
+  if (kind === 'received') return { atMs, kind, message: '', detail: { change: detail?.change ?? 'changed' } };
+  if (kind !== 'delivered' || detail?.fallbackReason !== undefined) return event;
+  const page = detail?.calledAtMs === undefined ? {} : { calledAtMs: detail.calledAtMs };
+  return { atMs, kind, message: '', fingerprints, group, receiver, integration, detail: page };
+}
+
+/** Builds the history from the collected traces. */
 export function* buildHistory(
-  events: readonly TimelineEvent[],
-  stored: readonly api.EndedAlert[],
+  { byFingerprint: traces }: HistoryTraces,
   question: HistoryQuery,
   nowMs: number,
 ): Sliced<api.History> {
   const { toMs, limit } = question;
-  const traces = new Map<string, Trace>();
-  for (const event of events) {
-    for (const fingerprint of event.fingerprints ?? []) {
-      getOrAdd(traces, fingerprint, () => ({ alerts: [], events: [] })).events.push(event);
-    }
-    yield;
-  }
-  for (const alert of [...events.flatMap(api.listEndedAlerts), ...stored])
-    traces.get(alert.fingerprint)?.alerts.push(alert);
   const wanted: Trace[] = [];
   for (const trace of traces.values()) {
     if (isWanted(trace, question)) wanted.push(trace);
@@ -120,25 +189,28 @@ function buildRow(traces: readonly Trace[], toMs: number | null, nowMs: number):
   };
 }
 
-function isWanted({ alerts: [alert], events }: Trace, question: HistoryQuery): boolean {
+function isWanted({ alerts: [alert], events, later }: Trace, question: HistoryQuery): boolean {
   const { fingerprint, matchers, kinds, text, toMs, isPeopleOnly } = question;
   if (alert === undefined || (fingerprint ?? alert.fingerprint) !== alert.fingerprint) return false;
   const receivers = matchers.filter(({ name }) => name === '@receiver');
   const ofLabels = matchers.filter((matcher) => !receivers.includes(matcher));
   const isAsked = (event: TimelineEvent): boolean =>
     event.atMs <= (toMs ?? Infinity) &&
-    (kinds === null ||
-      (kinds.includes(event.kind) && (event.kind !== 'received' || api.listEndedAlerts(event).length > 0))) &&
+    (kinds === null || (kinds.includes(event.kind) && (event.kind !== 'received' || isEnd(event.detail)))) &&
     receivers.every(({ matches }) => event.integration !== undefined && matches(event.receiver ?? '')) &&
     (!isPeopleOnly || event.kind === 'acknowledgement' || api.getDeliveryDetail(event).calledAtMs !== undefined);
   if (!matchesLabels(ofLabels, alert.labels) || !events.some(isAsked)) return false;
   if (text === null) return true;
-  const people = events.flatMap(({ kind, receiver, detail }) => [
+  const people = [...events, ...later].flatMap(({ kind, receiver, detail }) => [
     receiver,
     kind === 'acknowledgement' ? detail?.by : '',
   ]);
   const texts = [...Object.values(alert.labels), ...Object.values(alert.annotations), ...new Set(people)];
   return texts.join('\n').toLowerCase().includes(text.toLowerCase());
+}
+
+function isEnd(detail: api.ReceivedDetail | undefined): boolean {
+  return detail?.change === 'resolved' || detail?.change === 'ended';
 }
 
 function describeOutcome(
@@ -196,7 +268,7 @@ function listPages(events: readonly TimelineEvent[]): api.History['pages'] {
 
 /** Returns the distinct events of these alerts up to `toMs`, newest first. */
 function collectEvents(traces: readonly Trace[], toMs: number | null): TimelineEvent[] {
-  const all = unique(traces.flatMap(({ events }) => events));
+  const all = unique(traces.flatMap(({ events, later }) => [...later, ...events]));
   return all.filter(({ atMs }) => atMs <= (toMs ?? Infinity)).sort(descending('atMs'));
 }
 

@@ -6,7 +6,7 @@ import type { TimelineEvent } from './timeline-event';
 const DOWNTIME = /; none was running since (\S+)$/;
 const ERROR = /^.*? failed(?: \([^)]*\))?: (.*)$/s;
 const SILENCE = /^silenced by ([\da-f-]{36}) \((.*?)(?:: (.*))?\)$/s;
-const FURTHER_SILENCE = /[\da-f-]{36}/;
+const FURTHER_SILENCE = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/;
 
 /** Returns the event with the facts that an older version has left out of its `detail`. */
 export function addLegacyFacts(event: TimelineEvent): TimelineEvent {

@@ -1,6 +1,13 @@
+import { HOUR_MS } from '@tocsin/common/time/units';
 import { describe, expect, it } from 'vitest';
+import { NotificationCounts } from './notification-counts';
 import type { TimelineEvent } from './timeline-event';
-import { HOUR_MS, countNotificationsByHour as count } from './timeline-query';
+
+function count(events: readonly TimelineEvent[]) {
+  const counts = new NotificationCounts();
+  for (const one of events) counts.add(one);
+  return counts.summarize(0).integrations;
+}
 
 const event = (atMs: number, kind: 'delivered' | 'failed', detail: object = {}): TimelineEvent => ({
   atMs,

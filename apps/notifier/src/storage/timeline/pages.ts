@@ -55,6 +55,9 @@ export function listDeliveredPages(events: Iterable<TimelineEvent>, isPerson: Pe
   return [...pagesByKey.values()].sort(ascending('atMs'));
 }
 
+/** Matches the stored line of every event for which `toDeliveredPage` returns a page. */
+export const MAY_BE_PAGE = /"calledAtMs":|"first notification"/;
+
 /** Returns the page that an event reports, or null if it reports none. Several events can report the same page. */
 export function toDeliveredPage(event: TimelineEvent, isPerson: PersonTest): DeliveredPage | null {
   if (!isDeliveredNotification(event)) return null;

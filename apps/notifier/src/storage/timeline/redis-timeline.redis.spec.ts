@@ -1,16 +1,26 @@
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { useRedis } from '@tocsin/state/testing/redis-fixture';
-import { describe, expect, it } from 'vitest';
+import { RedisServer } from '@tocsin/state/testing/redis-server';
+import { Redis } from 'ioredis';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { RedisTimeline } from './redis-timeline.store';
-import { ENTRY_LENGTH, PAGE_ENTRIES } from './timeline-store';
+import { getNominalEntries, MIB } from './timeline-store';
 import { CONTRACT_LIMITS, describeTimelineStore } from './timeline-store.contract';
 
 const redis = useRedis();
 
+const MAX_STATES = getNominalEntries(CONTRACT_LIMITS.maxBytes);
+
 const event = { atMs: 0, kind: 'system', message: 'x' } as const;
 
 const open = (clock: FakeClock) =>
-  new RedisTimeline({ redis: redis.connect().commands, keys: redis.keys, clock, limits: CONTRACT_LIMITS });
+  new RedisTimeline({
+    redis: redis.connect().commands,
+    keys: redis.keys,
+    name: 'timeline',
+    clock,
+    limits: CONTRACT_LIMITS,
+  });
 
 const stateHashes = () => [redis.keys.timelineStates('a'), redis.keys.timelineStates('b')];
 
@@ -20,21 +30,6 @@ describeTimelineStore('redis', async () => {
 });
 
 describe('RedisTimeline', () => {
-  it('reads large batches a few at a time, once it knows their size', async () => {
-    const limits = { ...CONTRACT_LIMITS, maxEntries: 1_000_000 };
-    const timeline = new RedisTimeline({
-      redis: redis.connect().commands,
-      keys: redis.keys,
-      clock: new FakeClock(),
-      limits,
-    });
-    const message = 'x'.repeat(0.1 * PAGE_ENTRIES * ENTRY_LENGTH);
-    for (let batch = 0; batch < 45; batch++) await timeline.append([{ atMs: 0, kind: 'system', message }]);
-    const lengths = [];
-    for await (const page of timeline.batches(null)) lengths.push(page.length);
-    expect(lengths).toEqual([32, 10, 3]);
-  });
-
   it('lets the last states of keys expire', async () => {
     await open(new FakeClock()).append([{ ...event, state: { key: 'key', value: 'a' } }]);
     const leftMs = Math.max(...(await Promise.all(stateHashes().map((key) => redis.admin.pttl(key)))));
@@ -44,16 +39,34 @@ describe('RedisTimeline', () => {
 
   it('keeps the states of about twice as many keys as it keeps events', async () => {
     const timeline = open(new FakeClock());
-    for (let index = 0; index < 5 * CONTRACT_LIMITS.maxEntries; index++)
+    for (let index = 0; index < 5 * MAX_STATES; index++)
       await timeline.append([{ ...event, state: { key: `key ${index}`, value: 'a' } }]);
     const lengths = await Promise.all(stateHashes().map((key) => redis.admin.hlen(key)));
-    expect(lengths).toEqual([CONTRACT_LIMITS.maxEntries + 1, CONTRACT_LIMITS.maxEntries + 1]);
+    expect(lengths).toEqual([MAX_STATES + 1, MAX_STATES + 1]);
   });
 
-  it('trims many small batches when it stores a large one', async () => {
-    const timeline = open(new FakeClock());
-    for (let index = 0; index < 99; index++) await timeline.append([event]);
-    await timeline.append(Array.from({ length: 90 }, () => event));
-    expect(await redis.admin.xlen(redis.keys.timeline())).toBe(11);
+  it('takes its room from maxmemory, if Redis has one and allows INFO', async () => {
+    const server = await RedisServer.start();
+    const client = new Redis(server.port, '127.0.0.1');
+    onTestFinished(async () => {
+      client.disconnect();
+      await server.stop();
+    });
+    const timeline = new RedisTimeline({
+      redis: client,
+      keys: redis.keys,
+      name: 'timeline',
+      clock: new FakeClock(),
+      limits: CONTRACT_LIMITS,
+    });
+    const readRoom = (maxmemory: string) =>
+      client.config('SET', 'maxmemory', maxmemory).then(() => timeline.readRoom());
+    const unknown = { defaultMaxBytes: 100 * MIB, spareBytes: Infinity };
+    expect(await readRoom('0')).toEqual(unknown);
+    expect(await readRoom('4gb')).toMatchObject({ defaultMaxBytes: 384 * MIB });
+    expect(await readRoom('512mb')).toEqual({ defaultMaxBytes: 192 * MIB, spareBytes: expect.closeTo(383 * MIB, -7) });
+    expect((await readRoom('100kb')).spareBytes).toBeLessThan(0);
+    await client.acl('SETUSER', 'default', '-info');
+    expect(await readRoom('512mb')).toEqual(unknown);
   });
 });

@@ -2,6 +2,6 @@
 export abstract class TimelineOptions {
   /** How long events are kept, ms. Default: 35 days. Source: `--timeline.retention`. */
   abstract readonly timelineRetentionMs: number;
-  /** Default 200 000. Source: `--timeline.max-entries`. */
-  abstract readonly timelineMaxEntries: number;
+  /** Null for the storage's default. Source: `--timeline.max-bytes`, or `--timeline.max-entries`. */
+  abstract readonly timelineMaxBytes: number | null;
 }

@@ -1,14 +1,5 @@
-import {
-  type EscalationHistory,
-  getDeliveryDetail,
-  getFailureReason,
-  type IntegrationHistory,
-  isFailedNotification,
-  isTestNotification,
-  type TimelineKind,
-} from '@tocsin/api/timeline';
-import { countIf } from '@tocsin/common/collections';
-import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import { getDeliveryDetail, type TimelineKind } from '@tocsin/api/timeline';
+import { toChangeKey, toLabelKey } from './search-keys';
 import type { TimelineEvent } from './timeline-event';
 import { decodeEvent } from './timeline-store';
 
@@ -26,6 +17,14 @@ export interface TimelineFilter {
   readonly toMs: number | null;
   /** Leaves out the events about notifications that were sent for this reason, such as `all alerts resolved`. */
   readonly exceptReason?: string | undefined;
+  /** The event must be about an alert with one of these fingerprints. */
+  readonly alerts?: ReadonlySet<string> | undefined;
+  /** Skips the stored lines that don't match this, without parsing them. */
+  readonly linePattern?: RegExp | undefined;
+  /** Leaves out the events that have an integration. With `alerts`, this skips far more blocks than `kinds` does. */
+  readonly isChangesOnly?: boolean;
+  /** Skips events that can't have an ended or rejected alert with all of these labels. Others may still match. */
+  readonly labels?: readonly { readonly name: string; readonly value: string }[];
 }
 
 /** The position of an event in the timeline, for pagination. */
@@ -68,15 +67,12 @@ export class TimelineSearch {
   /** The start of the `detail` of a notification with the unwanted reason. Null if any reason matches. */
   private readonly unwanted: string | null;
 
-  /** If `alerts` is given, only events about one of those fingerprints match. */
-  constructor(
-    private readonly filter: TimelineFilter,
-    private readonly alerts: ReadonlySet<string> | null = null,
-  ) {
-    const { fingerprint, kinds, group, receiver, integration, exceptReason } = filter;
+  constructor(private readonly filter: TimelineFilter) {
+    const { fingerprint, kinds, group, receiver, integration, exceptReason, labels = [] } = filter;
     this.unwanted = exceptReason === undefined ? null : `{"reason":${JSON.stringify(exceptReason)}`;
     this.kinds = kinds && new RegExp(`"kind":"(?:${kinds.join('|')})"`);
     this.needles = [
+      ...labels.map(({ value }) => `:${JSON.stringify(value)}`),
       ...(fingerprint === null ? [] : [JSON.stringify(fingerprint)]),
       // The value can be that of `receiver` or of `groupReceiver`.
       ...(receiver === null ? [] : [`:${JSON.stringify(receiver)}`]),
@@ -84,6 +80,20 @@ export class TimelineSearch {
         value === null ? [] : [`"${name}":${JSON.stringify(value)}`],
       ),
     ];
+  }
+
+  /** Returns lists of search keys. A block with a matching event has a key from each list. */
+  listKeys(): Iterable<string>[] {
+    const { fingerprint, group, receiver, integration, kinds, alerts = null, labels = [] } = this.filter;
+    const alertKeys = alerts && this.filter.isChangesOnly ? Array.from(alerts, toChangeKey) : alerts;
+    const required = [
+      fingerprint,
+      group,
+      receiver,
+      integration,
+      ...labels.map(({ name, value }) => toLabelKey(name, value)),
+    ];
+    return [...required.map((key) => (key === null ? null : [key])), kinds, alertKeys].filter((keys) => keys !== null);
   }
 
   /** Returns whether a batch stored at this time, and so every earlier one, is before the searched period. */
@@ -97,14 +107,23 @@ export class TimelineSearch {
     const all = text.split('\n');
     for (let line = Math.min(all.length, lines) - 1; line >= 0; line--) {
       const candidate = all[line] as string;
-      if (!this.mayMatch(candidate) || this.isUnwanted(candidate)) continue;
+      if (!this.mayMatch(candidate) || this.isUnwanted(candidate) || !this.hasWantedAlert(candidate)) continue;
       const event = decodeEvent(candidate);
       if (event !== null && this.matches(event)) yield { cursor: { batch, line }, event };
     }
   }
 
   private mayMatch(text: string): boolean {
+    if (this.filter.linePattern?.test(text) === false) return false;
     return this.needles.every((needle) => text.includes(needle)) && (this.kinds?.test(text) ?? true);
+  }
+
+  /** Reads only the line's own list of fingerprints, which comes before any other. */
+  private hasWantedAlert(line: string): boolean {
+    const { alerts } = this.filter;
+    if (alerts === undefined) return true;
+    const [, list] = /"fingerprints":\["([^\]]*)"\]/.exec(line) ?? [];
+    return list?.split('","').some((fingerprint) => alerts.has(fingerprint)) ?? false;
   }
 
   private isUnwanted(line: string): boolean {
@@ -121,77 +140,11 @@ export class TimelineSearch {
       (toMs === null || event.atMs <= toMs) &&
       (exceptReason === undefined || getDeliveryDetail(event).reason !== exceptReason) &&
       (kinds === null || kinds.includes(event.kind)) &&
+      (!this.filter.isChangesOnly || event.integration === undefined) &&
       (group === null || event.group === group) &&
       (receiver === null || event.receiver === receiver || getDeliveryDetail(event).groupReceiver === receiver) &&
       (integration === null || event.integration === integration) &&
-      (fingerprint === null || (event.fingerprints?.includes(fingerprint) ?? false)) &&
-      (this.alerts === null || (event.fingerprints?.some((each) => this.alerts?.has(each)) ?? false))
+      (fingerprint === null || (event.fingerprints?.includes(fingerprint) ?? false))
     );
   }
-}
-
-export const HOUR_MS = 3_600_000;
-
-/** Rounds epoch ms down to a full hour in UTC. */
-export function startOfHour(ms: number): number {
-  return Math.floor(ms / HOUR_MS) * HOUR_MS;
-}
-
-/** Counts delivered and failed notifications by integration and hour. `events` must be ordered newest first. */
-export function countNotificationsByHour(events: readonly TimelineEvent[]): IntegrationHistory[] {
-  const outcomesByIntegration = Map.groupBy(events.filter(isOutcome), ({ integration }) => integration ?? '');
-  const warnings = events.filter(({ kind }) => kind === 'warning');
-  const warningsByIntegration = Map.groupBy(warnings, ({ integration }) => integration);
-  return Array.from(outcomesByIntegration, ([integration, own]) => {
-    const fallbacks = own.filter(
-      (one) => getDeliveryDetail(one).fallbackReason !== undefined && !isTestNotification(one),
-    );
-    const last = fallbacks[0] && {
-      at: formatRfc3339Millis(fallbacks[0].atMs),
-      error: String(getDeliveryDetail(fallbacks[0]).fallbackReason),
-    };
-    const [warning] = warningsByIntegration.get(integration) ?? [];
-    return {
-      integration,
-      ...summarizeOutcomes(own),
-      fallback: last ? { sent: fallbacks.length, ...last } : null,
-      ...(warning && { missedRecipients: toMissedRecipients(warning) }),
-    };
-  });
-}
-
-function toMissedRecipients(event: TimelineEvent): NonNullable<IntegrationHistory['missedRecipients']> {
-  const { addresses = '', error = '' } = getDeliveryDetail(event);
-  return { at: formatRfc3339Millis(event.atMs), addresses, error };
-}
-
-/** Counts the notifications that escalation policies sent, by the receiver that has the policy and by hour. */
-export function countEscalationsByHour(events: readonly TimelineEvent[]): EscalationHistory[] {
-  const escalated = events.filter((one) => isOutcome(one) && getDeliveryDetail(one).groupReceiver !== undefined);
-  const outcomesByReceiver = Map.groupBy(escalated, (one) => String(getDeliveryDetail(one).groupReceiver));
-  return Array.from(outcomesByReceiver, ([receiver, own]) => ({ receiver, ...summarizeOutcomes(own) }));
-}
-
-function isOutcome(event: TimelineEvent): boolean {
-  return event.kind === 'delivered' || isFailedNotification(event);
-}
-
-/** Sums up at least one event of a delivered or failed notification. */
-function summarizeOutcomes(events: readonly TimelineEvent[]): Pick<IntegrationHistory, 'hours' | 'last'> {
-  const counted = events.filter((one) => !isTestNotification(one));
-  const byHour = [...Map.groupBy(counted, ({ atMs }) => startOfHour(atMs))].sort(([a], [b]) => a - b);
-  const hours = byHour.map(([fromMs, all]) => {
-    const sent = all.filter(({ kind }) => kind === 'delivered');
-    const retried = countIf(sent, (one) => Number(getDeliveryDetail(one).attempts) > 1);
-    return { from: formatRfc3339Millis(fromMs), sent: sent.length, retried, failed: all.length - sent.length };
-  });
-  return { hours, last: toOutcome(events.reduce((a, b) => (b.atMs > a.atMs ? b : a))) };
-}
-
-function toOutcome(event: TimelineEvent): IntegrationHistory['last'] {
-  const { atMs, kind } = event;
-  const at = formatRfc3339Millis(atMs);
-  return kind === 'delivered'
-    ? { at, outcome: 'delivered' }
-    : { at, outcome: 'failed', error: getFailureReason(event) };
 }

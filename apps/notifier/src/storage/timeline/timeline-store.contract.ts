@@ -1,9 +1,13 @@
+import { randomBytes } from 'node:crypto';
+import { nullLog } from '@tocsin/common/log/log';
 import type { FakeClock } from '@tocsin/common/testing/fake-clock';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import type { IdRange } from '@tocsin/state/disk/block-table';
+import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { EventLog, type LogSelection } from './event-log.store';
 import type { TimelineEvent } from './timeline-event';
 import {
   decodeEvent,
-  encodeEvent,
   ENTRY_LENGTH,
   type TimelineBatch,
   type TimelineLimits,
@@ -19,7 +23,32 @@ export interface TimelineHarness {
   reopen(): Promise<TimelineStore>;
 }
 
-export const CONTRACT_LIMITS: TimelineLimits = { retentionMs: 60_000, maxEntries: 100 };
+export const CONTRACT_LIMITS: TimelineLimits = { retentionMs: 60_000, maxBytes: 100 * ENTRY_LENGTH, givesWay: true };
+
+/** Returns a log on a store, by default with the limits of the contract. */
+export function aLog(
+  store: TimelineStore,
+  limits: Partial<TimelineLimits> = {},
+  unreadable = new UnreadableRows(nullLog),
+): EventLog {
+  return new EventLog('timeline', store, { ...CONTRACT_LIMITS, ...limits }, unreadable);
+}
+
+/** Appends events whose times and fingerprints count up from `from`. Three of them fill a block. */
+export async function appendNumbered(store: TimelineStore, count: number, from = 0): Promise<void> {
+  for (let atMs = from; atMs < from + count; atMs++) {
+    await store.append([{ atMs, kind: 'verdict', fingerprints: [`f${atMs}`], message: 'x'.repeat(5_000) }]);
+  }
+}
+
+/** Returns the times of the events that `appendNumbered` has stored. */
+export async function listNumbers(pages: AsyncIterable<readonly TimelineBatch[]>): Promise<number[]> {
+  return (await collect(pages)).flat().map(({ text }) => decodeEvent(text)!.atMs);
+}
+
+export async function maintainFully(log: EventLog, nowMs: number): Promise<void> {
+  for (let hasMore = true; hasMore;) hasMore = await log.maintain(nowMs);
+}
 
 /** Tests that every timeline store must pass. */
 export function describeTimelineStore(name: string, open: () => Promise<TimelineHarness>): void {
@@ -27,6 +56,13 @@ export function describeTimelineStore(name: string, open: () => Promise<Timeline
     let harness: TimelineHarness;
     let a: TimelineStore;
     let b: TimelineStore;
+
+    const maintain = (store = a) => maintainFully(aLog(store), harness.clock.nowMs());
+    const expireAll = async (): Promise<void> => {
+      harness.clock.set(harness.clock.nowMs() + CONTRACT_LIMITS.retentionMs + 1);
+      await a.append([line('new')]);
+      await maintain();
+    };
 
     beforeEach(async () => {
       harness = await open();
@@ -58,7 +94,7 @@ export function describeTimelineStore(name: string, open: () => Promise<Timeline
       for (const text of ['1', '2', '3', '4']) await a.append([line(text)]);
       const [, third] = await all(a);
       expect(await texts(b, third?.id)).toEqual(['3', '2', '1']);
-      await a.append(many(CONTRACT_LIMITS.maxEntries));
+      await expireAll();
       expect(await texts(b, third?.id)).toEqual([]);
     });
 
@@ -67,7 +103,7 @@ export function describeTimelineStore(name: string, open: () => Promise<Timeline
       const [newest, , second] = await all(a);
       expect(await texts(b, null, second?.id)).toEqual(['4', '3']);
       expect(await texts(b, null, newest?.id)).toEqual([]);
-      for (const text of ['5', '6']) await a.append(many(CONTRACT_LIMITS.maxEntries, text));
+      await expireAll();
       expect(await texts(b, null, newest?.id)).toEqual(await texts(b));
     });
 
@@ -100,27 +136,98 @@ export function describeTimelineStore(name: string, open: () => Promise<Timeline
       await a.append([line('2')]);
       harness.clock.set(nowMs + CONTRACT_LIMITS.retentionMs + 1);
       await a.append([line('3')]);
+      await maintain();
       expect(await texts(a)).toEqual(['3', '2']);
       expect(await texts(await harness.reopen())).toEqual(['3', '2']);
     });
 
-    it('deletes the oldest batches above its maximum length', async () => {
-      for (let index = 0; index < 30; index++) await a.append(many(9, String(index)));
-      const kept = await all(a);
-      expect(kept).toHaveLength(12);
-      expect(kept.at(-1)?.text).toContain('18 ');
-      expect(await texts(await harness.reopen())).toHaveLength(12);
+    it('keeps every batch and every cursor when it seals', async () => {
+      await appendNumbered(a, 11);
+      const batches = await all(a);
+      await maintain();
+      const store = await harness.reopen();
+      expect(await store.readBatches({ after: null, before: null, isNewestFirst: true }, 99)).toHaveLength(2);
+      for (const [at, { id }] of batches.entries()) {
+        expect(await all(store, id)).toEqual(batches.slice(at));
+        expect(await all(store, null, id)).toEqual(batches.slice(0, at));
+        const later = await collect(aLog(store).batchesOldestFirst({ after: id }));
+        expect(later.flat()).toEqual(batches.slice(0, at).reverse());
+      }
     });
 
-    it('counts an event with a long line as several', async () => {
-      const long = 'x'.repeat(10 * ENTRY_LENGTH - encodeEvent(line('')).length);
-      for (let index = 0; index < 30; index++) await a.append([line(long)]);
-      expect(await all(a)).toHaveLength(10);
+    it('stores nothing if someone else has sealed the batches first', async () => {
+      await appendNumbered(a, 7);
+      const seal = a.seal.bind(a);
+      vi.spyOn(a, 'seal').mockImplementationOnce((...args) => maintain(b).then(() => seal(...args)));
+      await maintain();
+      expect(await listNumbers(aLog(a).batches())).toEqual([6, 5, 4, 3, 2, 1, 0]);
     });
 
-    it('always keeps the newest batch', async () => {
-      await a.append(many(5 * CONTRACT_LIMITS.maxEntries));
-      expect(await all(a)).toHaveLength(1);
+    it.each(['batches', 'batchesOldestFirst'] as const)('misses nothing in %s while it seals', async (method) => {
+      await appendNumbered(a, 7);
+      const read = a.readBatches.bind(a);
+      const reader = Object.assign(Object.create(a) as TimelineStore, {
+        readBatches: (range: IdRange) => read(range, 2),
+      });
+      const pages = aLog(reader)[method]();
+      const first = (await pages.next()).value as TimelineBatch[];
+      await maintain(b);
+      expect(first).toHaveLength(2);
+      expect(await listNumbers(pages)).toEqual(method === 'batches' ? [4, 3, 2, 1, 0] : [2, 3, 4, 5, 6]);
+    });
+
+    it.each<[LogSelection, number[]]>([
+      [{ keys: [['f4'], ['verdict', 'failed']] }, [9, 5, 4, 3]],
+      [{ keys: [['f4'], ['failed']] }, [9]],
+      [{ toMs: 2 }, [9, 2, 1, 0]],
+      [{ fromMs: Date.UTC(2100) }, [9]],
+    ])('opens only the blocks for %j', async (selection, numbers) => {
+      await appendNumbered(a, 10);
+      await maintain();
+      expect(await listNumbers(aLog(b).batches(selection))).toEqual(numbers);
+    });
+
+    it('loses only the events of a corrupt block, and reports it', async () => {
+      await appendNumbered(a, 10);
+      const seal = a.seal.bind(a);
+      vi.spyOn(a, 'seal').mockImplementationOnce((firstId, blocks) => {
+        blocks[0]!.index.fill(0, 10, 20);
+        blocks[1]!.data.fill(0, 30, 40);
+        return seal(firstId, blocks);
+      });
+      await maintain();
+      const unreadable = new UnreadableRows(nullLog);
+      expect(await listNumbers(aLog(b, {}, unreadable).batches())).toEqual([9, 8, 7, 6, 2, 1, 0]);
+      expect(unreadable.count).toBe(2);
+      await expireAll();
+      expect(await texts(b)).toEqual(['new']);
+    });
+
+    it('applies its size limit to the sealed events, and says where it then begins', async () => {
+      await appendNumbered(a, 30);
+      await maintain();
+      const oldest = (await all(a))[29]!;
+      expect(await aLog(a).reachesBackTo(oldest.id)).toBe(true);
+      for (let atMs = 100; atMs < 110; atMs++)
+        await a.append([{ ...line(randomBytes(15_000).toString('base64')), atMs }]);
+      await maintain();
+      expect(await listNumbers(aLog(b).batches())).toEqual([109, 108, 107, 106, 105]);
+      expect(await aLog(b).readStart()).toMatchObject({ atMs: 105 });
+      expect(await aLog(b).reachesBackTo(oldest.id)).toBe(false);
+    });
+
+    it('remembers the states of sealed events after a restart', async () => {
+      await a.append([line('first', 'key', 'a')]);
+      await appendNumbered(a, 4);
+      await maintain();
+      const reopened = await harness.reopen();
+      await reopened.append([line('repeated', 'key', 'a')]);
+      expect(await texts(reopened)).not.toContain('repeated');
+    });
+
+    it('reads large batches a few at a time', async () => {
+      for (let batch = 0; batch < 7; batch++) await a.append([line('x'.repeat(400_000))]);
+      expect((await collect(aLog(b).batches())).map(({ length }) => length)).toEqual([3, 3, 1]);
     });
 
     it('does not store events that repeat the last state of their key', async () => {
@@ -180,12 +287,13 @@ export function describeTimelineStore(name: string, open: () => Promise<Timeline
       harness.clock.set(nowMs + 3 * CONTRACT_LIMITS.retentionMs);
       await a.append([line('makes it trim')]);
       await a.append([line('3', 'key', 'a')]);
+      await maintain();
       expect(await texts(a)).toEqual(['3', 'makes it trim']);
     });
 
     async function all(store: TimelineStore, upTo: string | null = null, after?: string): Promise<TimelineBatch[]> {
       const batches: TimelineBatch[] = [];
-      for await (const page of store.batches(upTo, after)) batches.push(...page);
+      for await (const page of aLog(store).batches({ upTo, after: after ?? null })) batches.push(...page);
       return batches;
     }
 
@@ -204,6 +312,8 @@ function line(message: string, key?: string, value = ''): TimelineEvent {
   return key === undefined ? event : { ...event, state: { key, value } };
 }
 
-function many(count: number, message = 'line'): TimelineEvent[] {
-  return Array.from({ length: count }, (_, index) => line(`${message} ${index}`));
+async function collect<Page>(pages: AsyncIterable<Page>): Promise<Page[]> {
+  const all: Page[] = [];
+  for await (const page of pages) all.push(page);
+  return all;
 }

@@ -4,6 +4,7 @@ import { Clock, machineClock } from '@tocsin/common/time/clock';
 import { HttpServer } from '@tocsin/http/server/http-server';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { type TimelineQueryResult, TimelineQueriesService, type TimelineQuery } from './timeline-queries.service';
+import { TimelineSummariesService } from './timeline-summaries.service';
 import { TimelineController } from './timeline.controller';
 
 let questions: TimelineQuery[] = [];
@@ -14,11 +15,12 @@ let url: string;
 @Module({
   controllers: [TimelineController],
   providers: [
+    { provide: TimelineSummariesService, useValue: {} },
     { provide: Clock, useValue: machineClock },
     {
       provide: TimelineQueriesService,
       useValue: {
-        query: async (question: TimelineQuery) => {
+        queryInTurn: async (question: TimelineQuery) => {
           questions.push(question);
           return answer;
         },
@@ -146,7 +148,7 @@ describe('GET /api/tocsin/v1/timeline', () => {
     ['?group=a&group=b', 'parameter group: given more than once'],
     [
       '?since=1h',
-      'unknown parameter since; available: fingerprint, group, receiver, integration, filter, kind, from, to, limit, before, after',
+      'unknown parameter since; available: fingerprint, group, receiver, integration, filter, kind, from, to, limit, before, after, lastFiring',
     ],
   ])('rejects %s', async (query, message) => {
     expect(await get(query)).toEqual({ status: 400, text: `${message}\n` });

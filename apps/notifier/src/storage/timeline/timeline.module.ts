@@ -2,12 +2,14 @@ import { Module } from '@nestjs/common';
 import { callIsolated } from '@tocsin/common/errors/isolate';
 import { factory } from '@tocsin/common/lifecycle/factory.provider';
 import { Platform } from '@tocsin/state/instance/platform';
-import { DiskTimeline } from './disk-timeline.store';
-import { RedisTimeline } from './redis-timeline.store';
+import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
+import { EventLog } from './event-log.store';
+import { openEventLog } from './open-event-log.store';
+import { SealingService } from './sealing.service';
 import { Timeline } from './timeline-event';
 import { TimelineOptions } from './timeline-options';
 import { TimelineQueriesService } from './timeline-queries.service';
-import { TimelineStore } from './timeline-store';
+import { TimelineSummariesService } from './timeline-summaries.service';
 import { TimelineController } from './timeline.controller';
 import { TimelineService } from './timeline.service';
 
@@ -17,8 +19,10 @@ import { TimelineService } from './timeline.service';
   providers: [
     TimelineService,
     factory({ provide: Timeline, inject: [TimelineService], useFactory: isolateTimeline }),
-    factory({ provide: TimelineStore, inject: [Platform, TimelineOptions], useFactory: openTimelineStore }),
+    factory({ provide: EventLog, inject: [Platform, TimelineOptions, UnreadableRows], useFactory: openTimeline }),
+    SealingService,
     TimelineQueriesService,
+    TimelineSummariesService,
   ],
   exports: [Timeline, TimelineQueriesService],
 })
@@ -29,9 +33,7 @@ function isolateTimeline(timeline: Timeline): Timeline {
   return { record: (event) => callIsolated(() => timeline.record(event)) };
 }
 
-function openTimelineStore({ backend }: Platform, options: TimelineOptions): TimelineStore {
-  const { clock } = backend;
-  const limits = { retentionMs: options.timelineRetentionMs, maxEntries: options.timelineMaxEntries };
-  if (backend.kind === 'embedded') return new DiskTimeline({ store: backend.store, clock, limits });
-  return new RedisTimeline({ redis: backend.redis.commands, keys: backend.keys, clock, limits });
+function openTimeline({ backend }: Platform, options: TimelineOptions, unreadable: UnreadableRows): EventLog {
+  const limits = { retentionMs: options.timelineRetentionMs, maxBytes: options.timelineMaxBytes, givesWay: true };
+  return openEventLog(backend, 'timeline', limits, unreadable);
 }

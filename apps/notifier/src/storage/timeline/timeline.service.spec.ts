@@ -4,14 +4,14 @@ import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { parseMatchers } from '@tocsin/labels/matchers/parse-matchers';
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { AlertStore } from '../alerts/alert-store';
+import type { LogSelection } from './event-log.store';
 import type { TimelineEvent } from './timeline-event';
 import { TimelineQueriesService, type TimelineQuery } from './timeline-queries.service';
-import { HOUR_MS } from './timeline-query';
-import { encodeEvent, type TimelineBatch, type TimelineStore } from './timeline-store';
+import { encodeEvent, type TimelineBatch } from './timeline-store';
 import { MAX_WAITING_BYTES, TimelineService } from './timeline.service';
 
 /** Fails while `failure` is set. */
-class FakeStore implements TimelineStore {
+class FakeStore {
   readonly kept: TimelineBatch[] = [];
   failure: Error | null = null;
   attempts = 0;
@@ -23,7 +23,7 @@ class FakeStore implements TimelineStore {
     this.kept.push({ id: String(this.kept.length + 1), keptAtMs: this.kept.length, text });
   }
 
-  async *batches(upTo: string | null, after: string | null = null): AsyncGenerator<readonly TimelineBatch[]> {
+  async *batches({ upTo = null, after = null }: LogSelection): AsyncGenerator<readonly TimelineBatch[]> {
     for (const batch of [...this.kept].reverse()) {
       const id = Number(batch.id);
       if ((upTo === null || id <= Number(upTo)) && id > Number(after)) yield [batch];
@@ -48,10 +48,11 @@ beforeEach(() => {
     info: (message) => void logged.push(message),
   };
   const metrics = {
+    historyMeasured: () => {},
     timelineRecorded: (events: number) => void (counted.kept += events),
     timelineDropped: (events: number) => void (counted.dropped += events),
   };
-  timeline = new TimelineService(store, clock, metrics, log);
+  timeline = new TimelineService(store as never, clock, metrics, log);
 });
 
 function record(...messages: (string | number)[]): void {
@@ -168,7 +169,7 @@ describe('TimelineQueriesService', () => {
   const firing = new Map<string, EndedAlert>();
   const alertStore = { alerts: firing } as unknown as AlertStore;
   const query = (question: Partial<TimelineQuery> = {}) =>
-    new TimelineQueriesService(store, timeline, alertStore).query({ ...anything, ...question });
+    new TimelineQueriesService(store as never, timeline, alertStore).query({ ...anything, ...question });
 
   it('returns events that were just recorded', async () => {
     record(1, 2);
@@ -233,8 +234,8 @@ describe('TimelineQueriesService', () => {
     }
     let read = 0;
     const { batches } = store;
-    store.batches = async function* (upTo) {
-      for await (const page of batches.call(store, upTo)) {
+    store.batches = async function* (selection) {
+      for await (const page of batches.call(store, selection)) {
         read++;
         yield page;
       }
@@ -242,39 +243,5 @@ describe('TimelineQueriesService', () => {
     // The fake store keeps batch n at the time n - 1.
     expect((await query({ fromMs: 2 })).events).toEqual([]);
     expect(read).toBe(2);
-  });
-
-  it('counts the notifications of the last 24 hours, or since the timeline begins', async () => {
-    for (const hour of [10, 11, 30]) {
-      const atMs = hour * HOUR_MS;
-      const detail = { reason: 'first notification' };
-      const text = encodeEvent({ atMs, kind: 'delivered', integration: 'team/webhook/0', message: '', detail });
-      store.kept.push({ id: String(hour), keptAtMs: atMs, text });
-    }
-    const countAt = async (hour: number) => {
-      const queries = new TimelineQueriesService(store, timeline, alertStore);
-      const { from, integrations } = await queries.countNotifications((hour + 0.5) * HOUR_MS);
-      const hourOf = (time: string) => Date.parse(time) / HOUR_MS;
-      return { from: hourOf(from), hours: integrations[0]?.hours.map((counts) => hourOf(counts.from)) };
-    };
-    expect(await countAt(30)).toEqual({ from: 10, hours: [10, 11, 30] });
-    expect(await countAt(34)).toEqual({ from: 11, hours: [11, 30] });
-  });
-
-  it('makes one summary at a time, because each has its events in memory', async () => {
-    const steps: string[] = [];
-    const slow = {
-      append: async () => {},
-      async *batches() {
-        steps.push('begins');
-        yield await new Promise<[]>((resolve) => setImmediate(resolve, []));
-        steps.push('ends');
-      },
-    };
-    const queries = new TimelineQueriesService(slow, timeline, alertStore);
-    const filter = { fingerprint: null, kinds: null, fromMs: null, toMs: null, text: null };
-    const history = () => queries.history({ ...filter, matchers: [], isPeopleOnly: false, limit: 1 }, 0);
-    await Promise.all([history(), queries.countNotifications(0), history()]);
-    expect(steps.join(' ')).toBe('begins ends begins ends begins ends');
   });
 });

@@ -175,6 +175,9 @@ async function findEvents(
         leftOut: [...leftOut, 'any older events; pass the id of the last event as "before" to get them'],
       };
     }
+    const hasPeriod = (parameters['from'] ?? parameters['to']) !== undefined;
+    if (hasPeriod && page.historyBeginsAt)
+      leftOut.add(`anything before ${page.historyBeginsAt}, when the history begins`);
     if (page.next === null) return { events, leftOut: [...leftOut] };
     before = page.next;
   }

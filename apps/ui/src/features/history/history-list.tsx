@@ -2,9 +2,8 @@ import type { History, HistoryRow } from '@tocsin/api/timeline';
 import { ascending } from '@tocsin/common/order';
 import type { TextMap } from '@tocsin/go/maps';
 import { pickLabels } from '@tocsin/labels/label-set';
-import { type Matcher, formatMatchers } from '@tocsin/labels/matchers/matcher';
+import type { Matcher } from '@tocsin/labels/matchers/matcher';
 import { useState } from 'react';
-import { useApi } from '../../api/request';
 import { formatAlertAddress } from '../../browser/address';
 import { AcknowledgeIcon } from '../../components/icons';
 import { type RowText, RowTexts, toLatestAlert, withName } from '../../components/row-text';
@@ -15,8 +14,7 @@ import { formatShortDuration } from '../../time/format-time';
 import { ClockTime, TimeFromNow } from '../../time/times';
 import { AlertChoices } from './alert-choices';
 import classes from './history-list.module.css';
-
-const REFRESH_MS = 10_000;
+import { useHistory } from './use-history';
 
 interface Props {
   /** Parameters of `GET /api/tocsin/v1/timeline/history`. */
@@ -30,28 +28,44 @@ interface Props {
   readonly getAddress?: (fingerprint: string) => string;
 }
 
-/** Polls the alert history for a query, up to 300 rows. */
-export function useHistory({ query, matchers = [] }: Props) {
-  const params = { limit: '300', ...query, filter: matchers.length === 0 ? '' : formatMatchers(matchers) };
-  const search = new URLSearchParams(Object.entries(params).filter(([, value]) => value !== ''));
-  return useApi<History>(`tocsin/v1/timeline/history?${search}`, { refetchInterval: REFRESH_MS });
-}
-
 /** Lists when each alert fired, how it ended, and who was notified. */
 export function HistoryList(props: Props) {
   const found = useHistory(props);
   if (found.data === undefined) return <NotLoaded query={found} />;
   const rows = found.data.rows.filter(({ endsAtMs }) => endsAtMs !== null || !props.isOverOnly);
   const more = found.data.total - found.data.rows.length;
-  if (rows.length === 0) return <EmptyState title="No entries found" />;
+  const start = describeStart(found.data);
+  if (rows.length === 0) return <EmptyState title="No entries found">{start}</EmptyState>;
   const texts = describeRows(rows);
   return (
-    <ol className={classes.rows}>
-      {rows.map((row, at) => (
-        <Row key={row.alerts[0]!.fingerprint} row={row} text={withName(texts[at]!)} {...props} />
-      ))}
-      {more > 0 && <li className={classes.note}>and {more} more. Filter to see them.</li>}
-    </ol>
+    <>
+      <ol className={classes.rows}>
+        {rows.map((row, at) => (
+          <Row key={row.alerts[0]!.fingerprint} row={row} text={withName(texts[at]!)} {...props} />
+        ))}
+        {more > 0 && <li className={classes.note}>and {more} more. Filter to see them.</li>}
+      </ol>
+      {start && <p className={classes.note}>{start}</p>}
+    </>
+  );
+}
+
+/** Says where the rows begin, if that is later than requested. */
+function describeStart({ shortenedToMs, historyBeginsAt }: History) {
+  if (shortenedToMs !== undefined) {
+    return (
+      <>
+        There are too many alerts to search before <ClockTime at={shortenedToMs} />. Filter by a label to see earlier
+        ones.
+      </>
+    );
+  }
+  return (
+    historyBeginsAt && (
+      <>
+        The history begins only at <ClockTime at={historyBeginsAt} />.
+      </>
+    )
   );
 }
 

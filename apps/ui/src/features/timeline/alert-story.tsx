@@ -1,5 +1,4 @@
 import { backdateStart, foldPages, type Story, type StoryEntry, type StoryKind, tellStory } from '@tocsin/api/story';
-import { formatCount } from '@tocsin/common/format-count';
 import { Fragment, type ReactNode, useState } from 'react';
 import { useSettings } from '../../browser/local-storage';
 import {
@@ -56,7 +55,6 @@ export default function AlertStory({ fingerprint, startsAtMs, upcoming, hasFigur
   if (count === 0) return <p className="dimmed">No events</p>;
   const story = tellStory(page.events, (ms) => formatClockTime(ms, ms, zone));
   const past = backdateStart(story.entries, startsAtMs ?? Infinity);
-  const allEvents = page.next === null ? `All ${formatCount(count, 'event')}` : 'All events';
   const isPartial = page.next !== null && !story.hasStart;
   return (
     <div className={classes.story}>
@@ -69,7 +67,7 @@ export default function AlertStory({ fingerprint, startsAtMs, upcoming, hasFigur
         <Entries past={foldPages(past)} upcoming={foldPages(upcoming)} />
       )}
       <button type="button" className="link" onClick={() => setShowsAll(!showsAll)}>
-        {showsAll ? 'Back to the summary' : allEvents}
+        {showsAll ? 'Back to the summary' : 'All events'}
       </button>
     </div>
   );

@@ -15,7 +15,7 @@ export function useTimeline(query: TimelineQuery, limit = 25) {
 
 /** Polls the events from which the story of an alert is told. */
 export function useStoryEvents(fingerprint: string) {
-  return useTimeline({ fingerprint }, MAX_STORY_EVENTS);
+  return useTimeline({ fingerprint, lastFiring: 'true' }, MAX_STORY_EVENTS);
 }
 
 export function timelineOptions(query: TimelineQuery, limit: number) {
@@ -58,8 +58,8 @@ export function useNewestEvents(
 }
 
 /**
- * Fetches only the events recorded since the `known` page and merges them into it. The timeline has no index, so a full
- * request would make the notifier scan all of it.
+ * Fetches only the events recorded since the `known` page and merges them into it. A full request would make the
+ * notifier search the whole timeline again.
  */
 async function requestNewest(
   query: TimelineQuery,

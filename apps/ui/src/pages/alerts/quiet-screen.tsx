@@ -1,12 +1,11 @@
 import { type CheckStatus, isFailing } from '@tocsin/api/health';
 import type { Alert } from '@tocsin/api/live-events';
 import { isWaitingForSender } from '@tocsin/api/prometheus-setup';
-import type { History, HistoryRow } from '@tocsin/api/timeline';
+import type { HistoryRow } from '@tocsin/api/timeline';
 import { unique } from '@tocsin/common/collections';
 import { descending } from '@tocsin/common/order';
 import { readAlertName } from '@tocsin/labels/label-set';
 import type { ReactNode } from 'react';
-import { useApi } from '../../api/request';
 import { formatAddress, formatAlertAddress } from '../../browser/address';
 import { MODE } from '../../browser/mode';
 import { Card, Cell, Item, Row, Rows } from '../../components/card';
@@ -19,6 +18,7 @@ import { TONES } from '../../features/health/health-view';
 import { ProblemRows } from '../../features/health/problem-rows';
 import { SendersCard } from '../../features/health/senders-card';
 import { useHealth } from '../../features/health/use-health';
+import { useRecentHistory } from '../../features/history/use-history';
 import { useLive } from '../../live/use-live';
 import { IS_SHADOW, useShadowReport } from '../../features/shadow/shadow';
 import { Age, TimeFromNow } from '../../time/times';
@@ -27,7 +27,6 @@ import { FirstSteps } from './first-steps';
 import { QuietPanel } from './quiet-panel';
 import classes from './quiet-screen.module.css';
 
-const HISTORY_REFRESH_MS = 60_000;
 const MAX_RECENT = 3;
 
 const VERDICTS: Readonly<Record<CheckStatus, { icon: ReactNode; title: string; text: string }>> = {
@@ -59,7 +58,7 @@ export default function QuietScreen({ heartbeats }: { heartbeats: readonly Alert
   const { data: health, error } = useHealth();
   const { connection, redisUnavailableSince } = useLive();
   const isConnected = connection.phase !== 'disconnected';
-  const history = useApi<History>('tocsin/v1/timeline/history?limit=20', { refetchInterval: HISTORY_REFRESH_MS });
+  const history = useRecentHistory(MAX_RECENT);
   const ended = listEnded(history.data?.rows ?? []);
   const [last] = ended;
   const state = heartbeats.length > 0 && <HeartbeatLink heartbeats={heartbeats} />;

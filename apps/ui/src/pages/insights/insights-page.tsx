@@ -1,5 +1,5 @@
 import { Button, SegmentedControl } from '@mantine/core';
-import type { Insights } from '@tocsin/api/report';
+import { type Insights, MEMORY_ADVICE } from '@tocsin/api/report';
 import { RETENTION_ADVICE } from '@tocsin/api/timeline';
 import { unique } from '@tocsin/common/collections';
 import { DAY_MS } from '@tocsin/common/time/units';
@@ -106,7 +106,12 @@ function Caveats({ insights: { from, shortenedBy, isCutByRetention, gaps } }: { 
   if (shortenedBy === null && gaps.length === 0) return null;
   return (
     <div className={classes.caveats}>
-      {shortenedBy !== null && (
+      {shortenedBy === 'memory' && (
+        <p>
+          The report begins only at <ClockTime at={from} />. {MEMORY_ADVICE}
+        </p>
+      )}
+      {shortenedBy === 'timeline' && (
         <p>
           The timeline begins only at <ClockTime at={from} />. {isCutByRetention && RETENTION_ADVICE}
         </p>

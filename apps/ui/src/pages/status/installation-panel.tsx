@@ -1,6 +1,10 @@
 import type { ConfigFile, Health } from '@tocsin/api/health';
 import type { Cluster } from '@tocsin/api/status';
+import type { TimelineStorage } from '@tocsin/api/timeline';
+import { formatCount } from '@tocsin/common/format-count';
 import { descending } from '@tocsin/common/order';
+import { DAY_MS, HOUR_MS } from '@tocsin/common/time/units';
+import { useApi } from '../../api/request';
 import { Cell, Item, LimitedList, Row, Rows } from '../../components/card';
 import { CopyTextButton } from '../../components/copy-text-button';
 import { FileIcon } from '../../components/icons';
@@ -46,6 +50,7 @@ export function InstallationPanel({ health, cluster, running: { status, config }
               <StorageState cluster={cluster} isSaving={isSaving} />
             </Cell>
           </Row>
+          <HistoryRow />
         </Rows>
       </PanelSection>
       <PanelSection title="Configuration files">
@@ -61,6 +66,33 @@ export function InstallationPanel({ health, cluster, running: { status, config }
         </ButtonRow>
       </Folded>
     </Panel>
+  );
+}
+
+/** Renders how much history fits. Renders nothing while the storage is unavailable. */
+function HistoryRow() {
+  const { data } = useApi<TimelineStorage>('tocsin/v1/timeline/storage');
+  if (data === undefined) return null;
+  const { bytes, maxBytes, capacityMs, historyBeginsAt } = data;
+  const toMib = (size: number): number => Math.ceil(size / 2 ** 20);
+  const capacity =
+    capacityMs < 2 * DAY_MS
+      ? formatCount(Math.round(capacityMs / HOUR_MS), 'hour')
+      : formatCount(Math.round(capacityMs / DAY_MS), 'day');
+  return (
+    <Row>
+      <Item
+        title="History"
+        detail={
+          historyBeginsAt && (
+            <>
+              Since <ClockTime at={historyBeginsAt} />
+            </>
+          )
+        }
+      />
+      <Cell detail={`${toMib(bytes)} of ${toMib(maxBytes)} MiB used`}>Room for {capacity}</Cell>
+    </Row>
   );
 }
 

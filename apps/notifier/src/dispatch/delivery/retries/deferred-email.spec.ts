@@ -5,7 +5,7 @@ import type { DeliveryLimits } from '../../../receivers/delivery';
 import type { Notification } from '../../../receivers/integration';
 import { NO_RECORD } from '../../../storage/notifications/notification-record';
 import { decodeRecord, encodeRecord } from '../../../storage/notifications/record-codec';
-import { countNotificationsByHour } from '../../../storage/timeline/timeline-query';
+import { NotificationCounts } from '../../../storage/timeline/notification-counts';
 import { applyRetry, expireDeferred, mayRetry } from './deferred-email';
 import { BUSY, DeliveryFixture } from '../testing/delivery-fixture';
 
@@ -59,7 +59,9 @@ describe('an email that misses a recipient', () => {
     expect(await fixture.metric('tocsin_email_recipients_rejected_total')).toBe(3);
     expect(await fixture.records.failedCount()).toBe(0);
     expect(fixture.gates.state('team/webhook/0')?.last?.outcome.kind).toBe('delivered');
-    expect(countNotificationsByHour(fixture.events.toReversed())).toMatchObject([
+    const counted = new NotificationCounts();
+    for (const event of fixture.events) counted.add(event);
+    expect(counted.summarize(0).integrations).toMatchObject([
       { last: { outcome: 'delivered' }, missedRecipients: { addresses: 'bob', error: code } },
     ]);
   });

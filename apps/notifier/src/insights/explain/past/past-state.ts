@@ -4,8 +4,36 @@ import { appendTo } from '@tocsin/common/collections';
 import type { Sliced } from '@tocsin/common/time/slices';
 import { getFiringSinceMs, NO_DATA } from '@tocsin/labels/alert';
 import type { StoredAlert } from '../../../storage/alerts/alert-store';
+import { keepAlerts, listBegunBy } from '../../../storage/timeline/later-events';
 import type { TimelineEvent } from '../../../storage/timeline/timeline-event';
 import type { StoredSilence } from '../../../suppression/silences/silence';
+
+/** Keeps the events that the state at `atMs` depends on. Of later ones, those are few. */
+export class PastEvents {
+  /** Newest first. */
+  readonly events: TimelineEvent[] = [];
+  /** The alerts that are known to have begun by `atMs`. */
+  private readonly begun: Set<string>;
+  private readonly silenceIds: ReadonlySet<string>;
+
+  constructor(
+    private readonly atMs: number,
+    alerts: readonly StoredAlert[],
+    silences: readonly StoredSilence[],
+  ) {
+    this.begun = new Set(alerts.flatMap((alert) => (getFiringSinceMs(alert) <= atMs ? alert.fingerprint : [])));
+    this.silenceIds = new Set(silences.map(({ id }) => id));
+  }
+
+  /** Adds an event. Events must be added newest first, so that an alert's end comes before its arrival. */
+  add(event: TimelineEvent): void {
+    if (event.kind === 'silence' && this.silenceIds.has(event.detail?.id ?? '')) this.events.push(event);
+    if (event.kind !== 'received' || event.detail?.change === 'changed') return;
+    for (const fingerprint of listBegunBy(event, this.atMs)) this.begun.add(fingerprint);
+    const kept = keepAlerts(event, this.begun);
+    if (kept !== null) this.events.push(kept);
+  }
+}
 
 /**
  * Returns the alerts that were firing at `atMs` or had resolved before, by fingerprint. `events` are the timeline's

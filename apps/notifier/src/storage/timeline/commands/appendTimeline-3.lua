@@ -1,15 +1,15 @@
---[[ appendTimeline-3: appends new events to the timeline, as one entry, and trims it by age and length.
+--[[ appendTimeline-3: appends new events to the timeline, as one entry.
   KEYS  1 the stream   2 and 3 hashes: key -> last recorded state, and '' -> when the hash was started (epoch ms)
-  ARGV  1 now (epoch ms)   2 age to keep (ms)   3 length to keep
+  ARGV  1 now (epoch ms)   2 how long to keep states (ms)   3 how many to keep
         then for each event: its line, its length, the key of its state ('' = none), the state ('' = remove the key)
   An event whose state is already the last recorded one is left out.
-  New states go into the newer hash. When that hash reaches the age or the length to keep, the events of the older hash
-  have been trimmed from the stream, so the older hash is emptied and becomes the newer one.
-  The id of an entry is `<epoch ms>-<total length of all entries ever>`, so the ids tell the length between two entries.
+  New states go into the newer hash. When that hash reaches that age or length, the older hash is emptied and
+  becomes the newer one.
+  The id of an entry is `<epoch ms>-<total length of all entries ever>`, by which notifiers of 0.6.0 trim the stream.
   Returns the number of appended events. ]]
 local streamKey, newer, older = KEYS[1], { key = KEYS[2] }, { key = KEYS[3] }
 local nowMs, keepMs, maxLength = tonumber(ARGV[1]), tonumber(ARGV[2]), tonumber(ARGV[3])
-local MAX_TRIMMED, STARTED = 1000, ''
+local STARTED = ''
 
 local function text(number)
   return string.format('%.0f', number)
@@ -75,22 +75,4 @@ local last = redis.call('XREVRANGE', streamKey, '+', '-', 'COUNT', 1)[1]
 local lastMs = last and tonumber(string.match(last[1], '^%d+')) or 0
 local total = (last and lengthTo(last[1]) or 0) + length
 redis.call('XADD', streamKey, text(math.max(nowMs, lastMs)) .. '-' .. text(total), 'lines', table.concat(lines, '\n'))
-
--- Find the oldest entry to keep. It is usually near the start, and reading an entry copies all its events, so read one
--- entry first and then larger pages.
-local keepFrom, seen, page = text(nowMs - keepMs) .. '-0', 0, 1
-local from = keepFrom
-while seen < MAX_TRIMMED do
-  local entries = redis.call('XRANGE', streamKey, from, '+', 'COUNT', page)
-  local isFound = #entries == 0
-  for _, entry in ipairs(entries) do
-    keepFrom = entry[1]
-    isFound = total - lengthTo(entry[1]) < maxLength
-    if isFound then break end
-  end
-  if isFound then break end
-  seen = seen + #entries
-  from, page = '(' .. keepFrom, math.min(2 * page, 50)
-end
-redis.call('XTRIM', streamKey, 'MINID', keepFrom)
 return #lines
