@@ -78,6 +78,7 @@ export function buildIntegration(
   return {
     ...described,
     ignoresAcknowledgements: ignoresAcknowledgements(configured, context.templates),
+    hasProxy: hasProxy(configured),
     hashSettings: () => (settingsHash ??= hash('sha256', JSON.stringify(config, revealValue))),
     notify(notification, signal, onResponse, onRequest) {
       // The bodies of other kinds can have credentials, such as routing keys, and are of no use to a developer.
@@ -112,6 +113,12 @@ export function ignoresAcknowledgements(
 ): boolean {
   if (settings[configured.kind].traits.takesOnlyPages) return true;
   return configured.kind === 'webhook' && !wantsAcknowledgements(configured.config, templates);
+}
+
+function hasProxy({ kind, config }: IntegrationConfig): boolean {
+  if (kind === 'email') return false;
+  const { url, fromEnvironment } = config.httpConfig.proxy;
+  return fromEnvironment || url.reveal() !== '';
 }
 
 /** A replacer for `JSON.stringify` that keeps the values that JSON would hide or reject. */

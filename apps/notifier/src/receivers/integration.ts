@@ -32,6 +32,8 @@ export interface Integration {
   readonly ignoresAcknowledgements?: boolean;
   /** True if its messages have a place for a trend. */
   readonly showsTrend?: boolean;
+  /** Whether its `http_config` has a proxy. Default false. */
+  readonly hasProxy?: boolean;
   /** Set in a shadow, where `notify` reports a delivery but sends nothing. */
   readonly isShadow?: true;
   /**

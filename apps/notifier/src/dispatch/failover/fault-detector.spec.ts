@@ -16,18 +16,21 @@ const repeat = (length: number, round: Round): Round[] => Array.from({ length },
 const scatter = (outcome: FailedOutcome): Round[] => ['a', 'b', 'c', 'd', 'e', 'f'].map((name) => [name, outcome]);
 const downForAll = (outcome: FailedOutcome): Round[] => repeat(6, ['a', outcome, outcome]);
 
-function isFirstBlamed(rounds: readonly Round[], stepMs = 6_000): boolean {
+function isFirstBlamed(rounds: readonly Round[], { stepMs = 6_000, isSecondOld = false } = {}): boolean {
   const [first, second] = [new FaultDetector(), new FaultDetector()];
   let nowMs = 0;
   for (const [receiver, outcome, secondOutcome = OK] of rounds) {
     nowMs += stepMs;
-    const request = { integration: { key: `${receiver}/webhook/0` } as Integration, startMs: nowMs, endMs: nowMs };
+    const integration = { key: `${receiver}/webhook/0`, hasProxy: receiver.startsWith('proxied') } as Integration;
+    const request = { integration, startMs: nowMs, endMs: nowMs };
     first.record({ ...request, outcome, failover: undefined });
     if (outcome.kind === 'delivered') continue;
     const failover = { failures: [{ notifier: 'first', ...outcome }], timeouts: 0 };
     second.record({ ...request, outcome: secondOutcome, failover });
   }
-  return first.findFault(second.listTakeovers(nowMs), nowMs + 30_000) !== null;
+  const takeovers = second.listTakeovers(nowMs);
+  const reported = isSecondOld ? takeovers.map(({ earlierAtMs: _, ...latest }) => latest) : takeovers;
+  return first.findFault(reported, nowMs + 30_000) !== null;
 }
 
 describe('FaultDetector', () => {
@@ -50,6 +53,13 @@ describe('FaultDetector', () => {
     ['a proxy that hangs for one receiver', [...repeat(2, ['a', HANGS]), ['b', OK]]],
     ['a proxy that hangs for quiet receivers', scatter(HANGS)],
     ['a proxy that hangs right after an outage', [...downForAll(REFUSED), ...repeat(2, ['a', HANGS])]],
+    [
+      'a proxy that hangs once, although direct requests work',
+      [
+        ['proxied', HANGS],
+        ['b', OK],
+      ],
+    ],
     ['a proxy that always responds with 503', repeat(5, ['a', BUSY])],
     ['failures that outlast an outage', [...downForAll(REFUSED), ...repeat(13, ['a', REFUSED])]],
   ])('blames a notifier for %s', (_, rounds) => {
@@ -62,6 +72,15 @@ describe('FaultDetector', () => {
     ['scattered timeouts, once it delivers again', [...scatter(HANGS), ['z', OK]]],
     ['a receiver that was busy for everyone', [...downForAll(BUSY), ...repeat(6, ['a', BUSY])]],
     ['a receiver that was down for everyone', [...downForAll(REFUSED), ...repeat(6, ['a', REFUSED])]],
+    ['one timeout', [['a', HANGS]]],
+    [
+      'one timeout at a proxy that then works',
+      [
+        ['proxied', HANGS],
+        ['proxied too', OK],
+      ],
+    ],
+    ['a restart that failed each notifier differently', [['a', REFUSED, BUSY], ...repeat(2, ['a', REFUSED])]],
     ['one failure before an outage', [['a', REFUSED], ...downForAll(REFUSED)]],
     ['a 503 before the receiver rejects everyone', [['a', BUSY], ...downForAll(REVOKED)]],
   ])('blames no one for %s', (_, rounds) => {
@@ -69,6 +88,11 @@ describe('FaultDetector', () => {
   });
 
   it('blames no one for a batch of 503s at one moment', () => {
-    expect(isFirstBlamed(repeat(20, ['a', BUSY]), 1)).toBe(false);
+    expect(isFirstBlamed(repeat(20, ['a', BUSY]), { stepMs: 1 })).toBe(false);
+  });
+
+  it('judges alike if the other notifier runs version 0.6.0', () => {
+    expect(isFirstBlamed(repeat(2, ['a', HANGS]), { isSecondOld: true })).toBe(true);
+    expect(isFirstBlamed(scatter(BUSY), { isSecondOld: true })).toBe(false);
   });
 });
