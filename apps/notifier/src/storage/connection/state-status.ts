@@ -25,10 +25,14 @@ export function isWithoutRedis(status: StateStatus | null): boolean {
 }
 
 /** Returns a warning if a change has reached only this notifier. `effect` completes "Other notifiers may still…". */
-export function warnIfUnshared(status: StateStatus | null, effect: string): OutageWarnings | undefined {
+export function warnIfUnshared(
+  status: StateStatus | null,
+  effect: string,
+  remedy = 'repeat this request on each notifier',
+): OutageWarnings | undefined {
   if (!isWithoutRedis(status)) return undefined;
   return {
-    warnings: [`Redis is unavailable, so other notifiers may still ${effect}; repeat this request on each notifier`],
+    warnings: [`Redis is unavailable, so other notifiers may still ${effect}; ${remedy}`],
   };
 }
 
