@@ -14,7 +14,8 @@ afterEach(() => started.stopAll());
 const CONFIG = `route:
   receiver: ops
   group_by: [alertname]
-receivers: [{ name: ops }, { name: unused, webhook_configs: [{ url_file: missing }] }]
+  routes: [{ receiver: pager, matchers: [severity = critical] }]
+receivers: [{ name: ops }, { name: pager, webhook_configs: [{ url: 'http://pager.test/' }] }]
 `;
 const BROKEN_CONFIG = CONFIG.replace('receiver: ops', 'receiver: oops');
 
@@ -59,7 +60,7 @@ describe('the health checks', () => {
     expect(out).toContain('"oops"');
     const { members, files } = await readHealth(notifier);
     expect(members[0]?.report?.reload.failure?.location?.excerpt).toContainEqual({ line: 2, text: '  receiver: oops' });
-    expect(files).toMatchObject([{ summary: '1 route, 2 receivers', hasError: true }]);
+    expect(files).toMatchObject([{ summary: '2 routes, 2 receivers', hasError: true }]);
 
     notifier.writeConfig(CONFIG);
     await notifier.reload();

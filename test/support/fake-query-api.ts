@@ -25,6 +25,8 @@ const JOINED = /label_replace\(\((.*?)\), "(__\w+__)", "(\d+)", "", "\.\*"\)/gs;
  */
 export class FakeQueryApi {
   readonly seen: SeenQuery[] = [];
+  /** The names of the server's own recording rules. */
+  readonly recordings: string[] = [];
   private evaluate: (expr: string, evaluationTimeMs: number) => readonly FakeSeries[] = () => [];
 
   private constructor(private readonly server: Server) {}
@@ -34,6 +36,7 @@ export class FakeQueryApi {
     const api = new FakeQueryApi(server);
     server.on('request', (request, response) => {
       if (request.url?.includes('/api/v1/scrape_pools')) return void response.writeHead(404).end();
+      if (request.url?.endsWith('/api/v1/rules?type=record')) return void response.end(JSON.stringify(api.listRules()));
       void readParameters(request).then((parameters) => {
         response.setHeader('content-type', 'application/json').end(JSON.stringify(api.reply(parameters)));
       });
@@ -53,6 +56,11 @@ export class FakeQueryApi {
   async stop(): Promise<void> {
     this.server.closeAllConnections();
     await new Promise((resolve) => this.server.close(resolve));
+  }
+
+  private listRules(): unknown {
+    const rules = this.recordings.map((name) => ({ type: 'recording', name, health: 'ok' }));
+    return { status: 'success', data: { groups: [{ rules }] } };
   }
 
   private reply(parameters: URLSearchParams): unknown {

@@ -35,7 +35,7 @@ export class Setup {
     private readonly started: Started,
     readonly directory: TempDirectory,
     readonly sink: WebhookSink,
-    private readonly datasource: FakeQueryApi,
+    readonly datasource: FakeQueryApi,
   ) {
     this.ruleFile = this.writeRules(toRuleFile(ALERT));
     const series = { labels: { job: 'mail' }, value: 5 };

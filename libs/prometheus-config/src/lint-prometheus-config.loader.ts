@@ -1,10 +1,11 @@
-import { dirname, normalize } from 'node:path';
+import { dirname, join, normalize } from 'node:path';
 import { formatPrometheusDuration, parsePrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { runInSlices } from '@tocsin/common/time/slices';
 import type { Decoder } from '@tocsin/config/decode';
 import { expandBraces, hasWildcard } from '@tocsin/config/file-pattern';
 import { globFilesDeep, diagnoseUnmatchedPattern } from '@tocsin/config/file-pattern.loader';
 import { findPlaceholders } from '@tocsin/config/find-placeholders';
+import { readTextFile } from '@tocsin/config/text-file.loader';
 import { VARIABLE_NOT_REPLACED } from '@tocsin/config/variables';
 import {
   getSourceText,
@@ -18,9 +19,13 @@ import { resolveFile } from '@tocsin/http/client/http-config';
 import { isMap, isScalar, isSeq } from 'yaml';
 import { toFinding } from './decoders';
 import { describeInvalidAddress, isTargetAddress } from './discovery/discovered-endpoints';
+import { isRuleFile } from './prometheus-config';
+import type { Scraping } from './prometheus-config.schema';
 
 /** The settings from flags that a `prometheus.yml` is checked against. Checks for omitted settings are skipped. */
 export interface LintOptions {
+  /** Defaults to `does not scrape`. */
+  readonly scraping?: Scraping;
   /** Whether the configuration is meant for another machine, where other directories may exist. Defaults to false. */
   readonly isForOtherMachine?: boolean;
   /** The lookback delta of queries. */
@@ -39,9 +44,15 @@ export async function lintPrometheusConfig(
   file: string,
   document: YamlDocument,
   decoder: Decoder<unknown>,
-  { isForOtherMachine = false, lookbackMs = Infinity, lateMs = Infinity, retentionMs = Infinity }: LintOptions,
+  {
+    scraping = 'does not scrape',
+    isForOtherMachine = false,
+    lookbackMs = Infinity,
+    lateMs = Infinity,
+    retentionMs = Infinity,
+  }: LintOptions,
 ): Promise<YamlFinding[]> {
-  const findings = await lintValues(document, decoder);
+  const findings = await lintValues(document, decoder, scraping);
   findings.push(...rareScrapes(document, lookbackMs));
   findings.push(...setByFlag(document, ['out_of_order_time_window'], '--metrics.out-of-order-window', lateMs));
   findings.push(...setByFlag(document, ['retention', 'time'], '--metrics.retention', retentionMs));
@@ -67,13 +78,26 @@ export async function lintPrometheusConfig(
     const reason = await diagnoseUnmatchedPattern(pattern, { similar, directory, except, isForOtherMachine });
     if (reason.kind !== 'mistake') continue;
     const finding = toFinding(document, place, reason.message);
-    findings.push(place.path[0] === 'rule_files' ? markAsLosingAlerts(finding) : finding);
+    const missesRules = place.path[0] === 'rule_files' && (await hasRulesBeside(pattern, except));
+    findings.push(missesRules ? markAsLosingAlerts(finding) : finding);
   }
   return findings;
 }
 
+/** Tells a misspelled pattern from one for optional files: whether its directory has rules that aren't `loaded`. */
+async function hasRulesBeside(pattern: string, loaded: ReadonlySet<string>): Promise<boolean> {
+  for (const file of await globFilesDeep(join(dirname(pattern), '*.{yml,yaml,rule,rules}'))) {
+    if (!loaded.has(file) && isRuleFile(await readTextFile(file).catch(() => ''))) return true;
+  }
+  return false;
+}
+
 /** Finds placeholders, variables, and parts of URLs in the wrong setting. Also for `scrape_config_files`. */
-export async function lintValues(document: YamlDocument, decoder: Decoder<unknown>): Promise<YamlFinding[]> {
+export async function lintValues(
+  document: YamlDocument,
+  decoder: Decoder<unknown>,
+  scraping: Scraping,
+): Promise<YamlFinding[]> {
   const placeholders = await runInSlices(findPlaceholders(decoder, document, 'everywhere'));
   const jobs = placesAt(document, ['scrape_configs', '*']);
   // Check addresses only in jobs without relabeling, which could turn any string into a valid address.
@@ -84,9 +108,10 @@ export async function lintValues(document: YamlDocument, decoder: Decoder<unknow
       const message = /\$\{/.test(getScalarText(place)) ? null : problemOf(getScalarText(place));
       return message === null ? [] : [toFinding(document, place, message)];
     });
+  const invalidTargets = check(plain, ['static_configs', '*', 'targets', '*'], targetProblem);
   return [
     ...placeholders.filter((finding) => !isReplaced(finding, document)),
-    ...check(plain, ['static_configs', '*', 'targets', '*'], targetProblem).map(markAsLosingAlerts),
+    ...(scraping === 'scrapes' ? invalidTargets.map(markAsLosingAlerts) : invalidTargets),
     ...check(jobs, ['metrics_path'], pathProblem),
     ...check(jobs, ['scheme'], (text) => (/^(?:https?|)$/i.test(text) ? null : 'write scheme: http or scheme: https')),
   ].map(withVariableAdvice);

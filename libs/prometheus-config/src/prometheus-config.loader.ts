@@ -17,7 +17,7 @@ import {
   withVariableAdvice,
 } from './lint-prometheus-config.loader';
 import type { PrometheusConfig } from './prometheus-config';
-import { type Environment, prometheusConfig, type Scraping } from './prometheus-config.schema';
+import { type Environment, prometheusConfig } from './prometheus-config.schema';
 import type { ScrapingConfig } from './scrape-config';
 import { scrapeConfigFile } from './scrape.schema';
 
@@ -25,10 +25,7 @@ import { scrapeConfigFile } from './scrape.schema';
 export type LoadedConfig = Result<{ config: PrometheusConfig }, Failures>;
 
 /** How this process uses the configuration, which decides what is decoded and linted. */
-export interface ConfigUse extends LintOptions {
-  /** Defaults to `does not scrape`. */
-  readonly scraping?: Scraping;
-}
+export type ConfigUse = LintOptions;
 
 /** Reads a Prometheus configuration file. Relative paths in it are resolved from its directory. */
 export async function loadPrometheusConfig(
@@ -105,7 +102,7 @@ async function withConfigFiles(
       errors.push(...read.errors);
       continue;
     }
-    const mistakes = await lintValues(read.document, decoder);
+    const mistakes = await lintValues(read.document, decoder, 'scrapes');
     warnings.push(...[...read.value.warnings, ...mistakes].map((warning) => ({ ...warning, file })));
     for (const config of read.value.configs) {
       const { jobName } = config;

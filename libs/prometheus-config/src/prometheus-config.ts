@@ -60,3 +60,8 @@ export const DEFAULT_PROMETHEUS_CONFIG: PrometheusConfig = {
   warnings: [],
   text: '',
 };
+
+/** Returns whether a text looks like a rule file, without parsing it. */
+export function isRuleFile(text: string): boolean {
+  return /^["']?groups["']?:/m.test(text) || /^\s*\{\s*["']?groups["']?\s*:/.test(text);
+}

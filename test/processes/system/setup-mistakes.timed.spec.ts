@@ -45,6 +45,21 @@ const MISTAKES: Row[] = [
     says: NOT_CONNECTED,
   },
   {
+    name: 'a second evaluator without REDIS_URL',
+    start: async (setup) => {
+      const redis = await setup.redis();
+      return setup.notifier([await setup.evaluator({ redis }), await setup.evaluator()], { redis });
+    },
+    code: FAILS,
+    says: /alerts don't reach this notifier\. On evaluator \S+ \(\S+\), set --notifier\.url/,
+  },
+  {
+    name: 'a pattern that matches no rule file',
+    start: (setup) => setup.standalone({ ruleFile: setup.directory.file('*.rules') }),
+    code: PENDING,
+    says: /No file matches --rule\.file or rule_files\. On evaluator/,
+  },
+  {
     name: 'an evaluator that may not use the notifier in its process',
     start: (setup) => setup.standalone({ flags: ['--notifier.queue=never'] }),
     code: FAILS,
@@ -130,7 +145,7 @@ const MISTAKES: Row[] = [
     name: 'no integration in any receiver',
     start: (setup) => setup.standalone({ config: 'route: { receiver: ops }\nreceivers: [{ name: ops }]' }),
     code: PENDING,
-    says: /No receiver has an integration\. On notifier/,
+    says: /No receiver in use has an integration\. On notifier/,
   },
   {
     name: 'a scrape job with unsupported service discovery',
@@ -173,6 +188,15 @@ const HARMLESS: Row[] = [
     start: (setup) => setup.standalone({ rules: toRuleFile(RECORDING, ALERT) }),
     ...WORKS,
     says: /rules +ok +1 evaluated, 1 skipped/,
+  },
+  {
+    name: 'a skipped recording that the datasource records too, but that is empty',
+    start: (setup) => {
+      setup.datasource.recordings.push(RECORDING.record);
+      return setup.standalone({ rules: ON_RECORDING });
+    },
+    code: PASSES,
+    says: WORKS.says,
   },
   {
     name: 'a clock that is 30 seconds from that of Redis',

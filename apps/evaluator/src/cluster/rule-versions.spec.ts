@@ -47,7 +47,13 @@ describe('RuleDifferences', () => {
     const isOverdue = (other: string, seconds: number) =>
       differences.compare(groups, versions, [other], seconds * 1_000)[0]?.isOverdue;
     expect([isOverdue(changed, 0), isOverdue(changed, 299), isOverdue(changed, 300)]).toEqual([false, false, true]);
-    expect([isOverdue('', 301), isOverdue(changed, 302)]).toEqual([undefined, true]);
-    expect([isOverdue(versions, 400), isOverdue(changed, 401)]).toEqual([undefined, false]);
+    // The other evaluator restarts, and later returns last from an outage of Redis.
+    expect([isOverdue('', 301), isOverdue(changed, 302)]).toEqual([true, true]);
+    expect([isOverdue('', 400), isOverdue(changed, 405)]).toEqual([true, true]);
+    expect([isOverdue(versions, 406), isOverdue('', 407)]).toEqual([undefined, undefined]);
+    // It differs again, and then stops for good.
+    expect(isOverdue(changed, 408)).toBe(true);
+    expect([416, 424, 432, 440].map((seconds) => isOverdue('', seconds))).toEqual([true, true, true, undefined]);
+    expect(isOverdue(changed, 441)).toBe(false);
   });
 });

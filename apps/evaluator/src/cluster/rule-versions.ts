@@ -16,6 +16,9 @@ const ROLLOUT_MS = 5 * 60_000;
 /** A difference that returns within this time, as after a restart of Redis or an evaluator, isn't a new one. */
 const GAP_MS = 30_000;
 
+/** Comparisons are a second apart, so a pause this long means that Redis was unavailable. */
+const PAUSE_MS = 10_000;
+
 /** Returns the beginnings of each group's ID and version, with spaces between the groups. */
 export function* encodeRuleVersions(groups: readonly RuleGroup[]): Sliced<string> {
   const entries: string[] = [];
@@ -39,19 +42,33 @@ export interface DifferingGroup {
 
 /** Compares this evaluator's rule groups with those of the others, and remembers since when each one has differed. */
 export class RuleDifferences {
-  private readonly periodsById = new Map<string, { readonly sinceMs: number; readonly latestMs: number }>();
+  private readonly periodsById = new Map<
+    string,
+    { readonly sinceMs: number; latestMs: number; wasOverdue?: boolean }
+  >();
+  private comparedAtMs = 0;
 
   /** `own` and `others` come from `encodeRuleVersions`. A group that an evaluator doesn't have at all doesn't differ. */
   compare(groups: readonly RuleGroup[], own: string, others: readonly string[], nowMs: number): DifferingGroup[] {
     const { periodsById } = this;
     const ids = new Set(others.flatMap((other) => listDifferingIds(own, other)));
     for (const id of ids) periodsById.set(id, { sinceMs: periodsById.get(id)?.sinceMs ?? nowMs, latestMs: nowMs });
+    // After an outage of Redis, the others need time to come back.
+    if (hasPassed(PAUSE_MS, this.comparedAtMs, nowMs))
+      for (const period of periodsById.values()) period.latestMs = nowMs;
+    this.comparedAtMs = nowMs;
+    if (periodsById.size === 0) return [];
+    const reportedIds = new Set(others.flatMap((other) => other.split(' ').map(toShortId)));
     for (const [id, { latestMs }] of periodsById) if (hasPassed(GAP_MS, latestMs, nowMs)) periodsById.delete(id);
-    if (ids.size === 0) return [];
     return groups.flatMap((group) => {
       const id = toShortId(group.id);
-      const period = ids.has(id) ? periodsById.get(id) : undefined;
-      return period === undefined ? [] : [{ group, isOverdue: hasPassed(ROLLOUT_MS, period.sinceMs, nowMs) }];
+      const period = periodsById.get(id);
+      if (period === undefined) return [];
+      const isOverdue = hasPassed(ROLLOUT_MS, period.sinceMs, nowMs);
+      // The alert must not resolve only because the other evaluator is briefly out of sight.
+      const isDiffering = ids.has(id) || (period.wasOverdue === true && !reportedIds.has(id));
+      period.wasOverdue = isDiffering && isOverdue;
+      return isDiffering ? [{ group, isOverdue }] : [];
     });
   }
 }

@@ -10,6 +10,7 @@ import {
 } from '@tocsin/config/manifests';
 import { formatFindingMessage, type InvalidYaml, type YamlFinding } from '@tocsin/config/yaml-document';
 import type { Failures, Result } from '@tocsin/go/failure';
+import { isRuleFile } from '@tocsin/prometheus-config/prometheus-config';
 import { isSeq } from 'yaml';
 import { compileRules, type RuleDefaults } from './compile-rules';
 import { findRuleMistakes } from './lint-rules';
@@ -209,9 +210,4 @@ function hasRules({ document, place }: Manifest): boolean {
   const groups = document.at(place, 'spec', 'groups');
   if (!isSeq(groups?.node)) return false;
   return document.items(groups.node, groups.path).some((group) => isSeq(document.at(group, 'rules')?.node));
-}
-
-/** Returns whether YAML or JSON text has a top-level `groups` key. */
-function isRuleFile(text: string): boolean {
-  return /^["']?groups["']?:/m.test(text) || /^\s*\{\s*["']?groups["']?\s*:/.test(text);
 }

@@ -125,10 +125,11 @@ const NOT_FOR_WEBHOOKS: WrongServices = [
 
 function wrongService(text: string, key: string, services: WrongServices, isFatal = true): Problem[] {
   const url = URL.parse(text);
-  const [, advice] = services.find(([pattern]) => url !== null && pattern.test(url.host + url.pathname)) ?? [];
-  return advice === undefined
-    ? []
-    : [{ code: 'address-invalid', field: [key], message: `this URL ${advice}`, isFatal }];
+  const [matched, advice] = services.find(([pattern]) => url !== null && pattern.test(url.host + url.pathname)) ?? [];
+  if (advice === undefined) return [];
+  // Anyone's own service can have the port or the path of Alertmanager's API.
+  const isGuess = matched === ALERTS_API;
+  return [{ code: 'address-invalid', field: [key], message: `this URL ${advice}`, isFatal: isFatal && !isGuess }];
 }
 
 /**

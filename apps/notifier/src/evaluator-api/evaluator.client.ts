@@ -67,6 +67,13 @@ export class EvaluatorClient {
     return { response: await this.requestLocally(evaluator, path, timeoutMs), server: this };
   }
 
+  /** Returns the evaluators of `--evaluator.url`, except for the one that responded last. */
+  listStandbys(): Evaluator[] {
+    const evaluator = this.options.evaluator();
+    if (evaluator === null || 'get' in evaluator) return [];
+    return evaluator.filter((url) => url !== this.preferredUrl).map((url) => this.getRemote(url));
+  }
+
   @OnStop('queues', 'evaluator')
   close(): Promise<void> {
     return this.http.close();

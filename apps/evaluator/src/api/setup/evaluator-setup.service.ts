@@ -61,8 +61,8 @@ export class EvaluatorSetupService {
 
   /** Checks the setup again. Takes at most a second. */
   async update(): Promise<void> {
-    const { groups, config, resources } = this.active;
-    const [inputProblems] = await Promise.all([this.inputs.check(groups), this.compareRules()]);
+    const { groups, config, files, resources } = this.active;
+    const [inputProblems] = await Promise.all([this.inputs.check(groups, files.rulePatterns), this.compareRules()]);
     const lossy = config.warnings.filter(({ losesAlerts }) => losesAlerts);
     const setupProblems = [
       ...inputProblems,
@@ -84,7 +84,8 @@ export class EvaluatorSetupService {
     const own = await this.versions.read(comparable, Infinity);
     if (own === null) return;
     this.published.ruleVersions = own;
-    const all = this.instances.live().map(({ details }) => details?.[RULE_VERSIONS] ?? '');
-    this.versionProblems = checkRuleVersions(this.differences.compare(comparable, own, all, this.clock.nowMs()));
+    const peers = this.instances.live().filter(({ name }) => name !== this.instances.self.name);
+    const others = peers.map(({ details }) => details?.[RULE_VERSIONS] ?? '');
+    this.versionProblems = checkRuleVersions(this.differences.compare(comparable, own, others, this.clock.nowMs()));
   }
 }

@@ -13,6 +13,16 @@ export const NO_DATASOURCE_PROBLEM: SetupProblem = {
   fix: 'set --datasource.url',
 };
 
+/** Pending, because the first file may be about to be deployed. */
+export const NO_RULE_FILES_PROBLEM: SetupProblem = {
+  kind: 'no-rule-files',
+  check: 'rules',
+  status: 'pending',
+  summary: 'None loaded',
+  title: 'No file matches --rule.file or rule_files',
+  fix: 'correct the path, or add a *.yml file there and reload',
+};
+
 /** Pending, because the first sample may be about to arrive. */
 export const NO_SAMPLES_PROBLEM: SetupProblem = {
   kind: 'no-samples',
@@ -32,7 +42,7 @@ export function checkRecordings(missing: readonly NeededRecording[] | null): Set
   }
   const [first, ...others] = missing;
   if (first === undefined) return [];
-  const more = others.length === 0 ? '' : `, like ${formatCount(others.length, 'other')} that alerts read`;
+  const more = others.length === 0 ? '' : ` (and ${others.length} more)`;
   const title = `${first.alert} reads ${first.name}, a recording that Tocsin skips and the datasource lacks${more}`;
   return [{ ...subject, status: 'critical', summary: `${formatCount(missing.length, 'recording')} missing`, title }];
 }

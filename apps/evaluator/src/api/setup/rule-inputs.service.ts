@@ -10,8 +10,9 @@ import { Datasource, formatSeries, mayLackSeries } from '../../datasource/dataso
 import { DatasourceService } from '../../datasource/datasource.service';
 import { SeriesDestination } from '../../recording/series-writer';
 import { ALERT_SERIES, type RuleGroup } from '../../rules/rule-group';
-import { checkRecordings, NO_DATASOURCE_PROBLEM, NO_SAMPLES_PROBLEM } from './evaluator-setup';
-import { indexRecordings, listNeededRecordings, type NeededRecording } from './needed-recordings';
+import { isRuleUrl, listLocalRuleFiles } from '../../rules/rule-texts.loader';
+import { checkRecordings, NO_DATASOURCE_PROBLEM, NO_RULE_FILES_PROBLEM, NO_SAMPLES_PROBLEM } from './evaluator-setup';
+import { indexRecordings, listNeededRecordings, type NeededRecording, readRecordedNames } from './needed-recordings';
 
 /** The pause between two searches for recordings. It grows with the number of queries that a search takes. */
 const PAUSE_MS = { min: 10_000, perQuery: 1_000 };
@@ -22,9 +23,12 @@ const LOOKBACK_MS = 5 * 60_000;
 /** Finds out whether rules that run without errors have anything to read. */
 @Injectable()
 export class RuleInputsService {
+  private readonly ruleFiles;
   private readonly samples;
   private readonly recordings;
   private readonly stopping = new AbortController();
+  /** The metrics that rules have written before the first real sample, including rules that a reload has removed. */
+  private readonly written = new Set<string>(ALERT_SERIES);
   private hasHadSamples = false;
   private pauseMs = PAUSE_MS.min;
 
@@ -34,6 +38,7 @@ export class RuleInputsService {
     private readonly destination: SeriesDestination,
     private readonly clock: Clock,
   ) {
+    this.ruleFiles = new SlowCheck(clock, matchesNoFile);
     this.samples = new SlowCheck(clock, (groups: readonly RuleGroup[]) => this.hasSamples(groups));
     this.recordings = new SlowCheck(clock, (groups: readonly RuleGroup[]) => this.findMissingRecordings(groups));
   }
@@ -43,10 +48,10 @@ export class RuleInputsService {
     this.stopping.abort();
   }
 
-  /** Returns why these groups lack their input. Takes at most a second. */
-  async check(groups: readonly RuleGroup[]): Promise<SetupProblem[]> {
+  /** Returns why these groups lack their input, or why `rulePatterns` gave none. Takes at most a second. */
+  async check(groups: readonly RuleGroup[], rulePatterns: readonly string[]): Promise<SetupProblem[]> {
     const { connection } = this.sources;
-    if (groups.length === 0) return [];
+    if (groups.length === 0) return (await this.ruleFiles.read(rulePatterns, Infinity)) ? [NO_RULE_FILES_PROBLEM] : [];
     if (connection === null) return [NO_DATASOURCE_PROBLEM];
     if (connection.kind === 'built-in') {
       this.hasHadSamples ||= (await this.samples.read(groups, 0)) === true;
@@ -55,9 +60,10 @@ export class RuleInputsService {
     return this.destination.writer === null ? checkRecordings(await this.recordings.read(groups, this.pauseMs)) : [];
   }
 
-  /** Returns whether the built-in metrics store has a metric that these groups don't write. */
+  /** Returns whether the built-in metrics store has a metric that no rule has written. */
   private async hasSamples(groups: readonly RuleGroup[]): Promise<boolean> {
-    const written = new Set([...ALERT_SERIES, ...indexRecordings(groups).keys()]);
+    const { written } = this;
+    for (const name of indexRecordings(groups).keys()) written.add(name);
     const response = await this.sources.metricsStore?.handle({
       method: 'GET',
       path: '/api/v1/label/__name__/values',
@@ -73,15 +79,28 @@ export class RuleInputsService {
   /** Returns the recordings that alerts read and the datasource lacks. Null if it knows of none, but couldn't check all. */
   private async findMissingRecordings(groups: readonly RuleGroup[]): Promise<NeededRecording[] | null> {
     const needed = await runInSlices(listNeededRecordings(groups));
-    const missing: NeededRecording[] = [];
+    const empty: NeededRecording[] = [];
+    let isComplete = true;
     this.pauseMs = PAUSE_MS.min;
     for (const recording of needed) {
+      if (this.stopping.signal.aborted) return null;
       const isPresent = await this.isInDatasource(recording).catch(() => null);
-      if (isPresent === null) return missing.length > 0 ? missing : null;
-      if (!isPresent) missing.push(recording);
-      this.pauseMs += PAUSE_MS.perQuery;
+      if (isPresent === false) empty.push(recording);
+      if (isPresent === null) isComplete = false;
+      else this.pauseMs += PAUSE_MS.perQuery;
     }
-    return missing;
+    const recorded = new Set(empty.length === 0 ? [] : await this.listRecordedByDatasource());
+    const missing = empty.filter(({ name }) => !recorded.has(name));
+    return isComplete || missing.length > 0 ? missing : null;
+  }
+
+  /** Returns the metrics that the datasource's own rules record. One such as a rate of errors can be empty for months. */
+  private async listRecordedByDatasource(): Promise<string[]> {
+    const { connection } = this.sources;
+    if (connection?.kind !== 'remote') return [];
+    const request = { path: '/api/v1/rules', search: 'type=record', signal: this.stopping.signal };
+    const response = await connection.servers.getOptional(request);
+    return response.kind === 'success' ? readRecordedNames(response.body) : [];
   }
 
   /** Returns null if the datasource can't tell. */
@@ -94,4 +113,9 @@ export class RuleInputsService {
     if (result.samples.length > 0) return true;
     return mayLackSeries(result) ? null : false;
   }
+}
+
+/** Returns false if there are no patterns, as with an evaluator that isn't meant to have rules. */
+async function matchesNoFile(patterns: readonly string[]): Promise<boolean> {
+  return patterns.length > 0 && !patterns.some(isRuleUrl) && (await listLocalRuleFiles(patterns)).length === 0;
 }

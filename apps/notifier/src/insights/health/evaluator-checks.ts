@@ -1,4 +1,4 @@
-import type { RulesHealth, TargetsHealth } from '@tocsin/api/health';
+import type { Member, RulesHealth, TargetsHealth } from '@tocsin/api/health';
 import { formatCount } from '@tocsin/common/format-count';
 import type { ReportedHealth } from '../../evaluator-api/prometheus.client';
 import type { TargetCount } from '../../evaluator-api/target-count.client';
@@ -14,7 +14,8 @@ export type EvaluatorFacts =
   | { readonly kind: 'no response'; readonly reason: string }
   /** An evaluator is running, but the notifier doesn't have its URL. */
   | { readonly kind: 'running' }
-  | { readonly kind: 'reported'; readonly health: ReportedHealth };
+  /** `standbys` are the evaluators at the other URLs, if they were asked. */
+  | { readonly kind: 'reported'; readonly health: ReportedHealth; readonly standbys?: readonly Member[] };
 
 /** Checks the targets and the rules. Leaves out either check if there is nothing to check. */
 export function checkEvaluator(facts: EvaluatorFacts): CheckResult[] {

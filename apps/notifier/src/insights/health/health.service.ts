@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import type { Health } from '@tocsin/api/health';
+import { countIf } from '@tocsin/common/collections';
 import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Clock, resultWithin, sleep } from '@tocsin/common/time/clock';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
@@ -81,9 +82,9 @@ export class HealthService {
     const startMs = this.clock.nowMs();
     const readingDeliveries = this.deliveries.read().catch(() => null);
     const installation = await this.installation.read();
-    const hasLiveEvaluator = installation.members.some(({ role }) => role === 'evaluator');
+    const liveEvaluators = countIf(installation.members, ({ role }) => role === 'evaluator');
     const [evaluator, deliveries] = await Promise.all([
-      resultWithin(this.clock, EVALUATORS_TIMEOUT_MS, this.evaluator.read(hasLiveEvaluator)),
+      resultWithin(this.clock, EVALUATORS_TIMEOUT_MS, this.evaluator.read(liveEvaluators)),
       resultWithin(this.clock, STATE_TIMEOUT_MS, readingDeliveries),
     ]);
     const facts = { ...installation, evaluator: evaluator ?? TIMED_OUT, deliveries };

@@ -8,7 +8,10 @@ const EMAIL = { to: 'ops@mail.test', from: 'tocsin@mail.test', smarthost: 'mail.
 
 /** Loads a configuration in which `ops` has these settings, and the route uses `receiver`. */
 async function load(settings: object, receiver = 'ops', global = {}) {
-  const receivers = [{ name: 'nobody' }, { name: 'ops', ...settings }];
+  const receivers = [
+    { name: 'other', webhook_configs: [{ url: URL }] },
+    { name: 'ops', ...settings },
+  ];
   const loaded = await readConfig(JSON.stringify({ global, route: { receiver }, receivers }), '/etc', {
     matcherMode: 'fallback',
   });
@@ -27,7 +30,7 @@ describe('listSecretFiles', () => {
     [{ email_configs: [EMAIL] }, [], { smtp_auth_password_file: '/password' }],
   ])('finds the files of %j, but only if the receiver is in use', async (settings, paths, global) => {
     expect(listSecretFiles(await load(settings, 'ops', global)).map(({ path }) => path)).toEqual(paths);
-    expect(listSecretFiles(await load(settings, 'nobody', global))).toEqual([]);
+    expect(listSecretFiles(await load(settings, 'other', global))).toEqual([]);
   });
 });
 
@@ -36,10 +39,12 @@ describe('checkLint', () => {
     [{ email_configs: [{ ...EMAIL, to: 'ops' }] }, 1],
     [{ email_configs: [{ ...EMAIL, to: 'a@mail.test; b@mail.test' }] }, 0],
     [{ webhook_configs: [{ url: 'https://hooks.slack.com/services/T/B/x' }] }, 1],
+    [{ webhook_configs: [{ url: 'http://bridge.test:9093/' }] }, 0],
+    [{}, 1],
     [{ email_configs: [{ ...EMAIL, auth_username: 'me' }] }, 0, { smtp_auth_password: 'changeme' }],
   ])('finds in %j %i problems, but only if the receiver is in use', async (settings, count, global) => {
     expect(checkLint(await load(settings, 'ops', global), '')).toHaveLength(count);
-    expect(checkLint(await load(settings, 'nobody', global), '')).toEqual([]);
+    expect(checkLint(await load(settings, 'other', global), '')).toEqual([]);
   });
 });
 

@@ -5,6 +5,7 @@ import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duratio
 import { formatFinding } from '@tocsin/config/yaml-document';
 import { checkLossySettings, describeCorrection } from '@tocsin/state/instance/member-report';
 import type { LintFinding, NotifierConfig } from '../../../config/notifier-config';
+import { listUsedReceivers } from '../../../config/used-receivers';
 import { formatNames } from '../check-result';
 import type { SecretFile } from './secret-files';
 
@@ -57,13 +58,15 @@ const NO_INTEGRATIONS: SetupProblem = {
   check: 'notifications',
   status: 'pending',
   summary: 'No one to notify',
-  title: 'No receiver has an integration',
-  fix: 'add one to the configuration, such as email_configs',
+  title: 'No receiver in use has an integration',
+  fix: 'add one, such as email_configs, and route alerts to its receiver',
 };
 
-/** Reports the lint warnings that mean that a notification can't be sent. */
-export function checkLint({ lint }: NotifierConfig, configFile: string): SetupProblem[] {
-  if (lint.some(({ code }) => code === 'no-one-notified')) return [NO_INTEGRATIONS];
+/** Reports a configuration that notifies no one, or else the lint warnings that mean that a notification can't be sent. */
+export function checkLint(config: NotifierConfig, configFile: string): SetupProblem[] {
+  const { lint, receivers } = config;
+  const used = listUsedReceivers(config);
+  if (!receivers.some(({ name, integrations }) => used.has(name) && integrations.length > 0)) return [NO_INTEGRATIONS];
   const lossy = lint.filter(({ code, losesAlerts }) => losesAlerts || code === 'inhibit-each-other');
   return checkLossySettings(lossy.map((finding) => formatFinding(configFile, finding)));
 }
