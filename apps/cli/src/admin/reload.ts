@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Health, Member } from '@tocsin/api/health';
+import { machineClock, resultWithin } from '@tocsin/common/time/clock';
 import { callNotifier, callServer, isAbsentAtDefaultUrl } from '../client/call-api';
 import { type RunCommand, UsageError } from '../command-line/command';
 import type { FlagValues } from '../command-line/parse-flags';
@@ -16,6 +17,9 @@ const SERVERS = ['notifier', 'evaluator'] as const;
 /** A notifier hears of another instance's reload with the next heartbeats, which are a second apart. */
 const HEARTBEAT_WAIT_MS = 3_000;
 const POLL_MS = 250;
+
+/** A notifier that hangs may delay the evaluator's reload only this long. */
+const MEMBERS_TIMEOUT_MS = 5_000;
 
 /** Runs `tocsin reload`, which tells the notifier and the evaluator to reload their configuration files. */
 export const reload: RunCommand = async (flags, _args, console) => {
@@ -44,7 +48,11 @@ export const reload: RunCommand = async (flags, _args, console) => {
 /** Returns the instances that the notifier knows of. Empty if it doesn't say, which must not prevent a reload. */
 async function loadMembers(flags: FlagValues): Promise<readonly Member[]> {
   const call = { path: '/api/tocsin/v1/health', expectedField: 'members' };
-  const health = await callNotifier<Health>(flags, call).catch(() => null);
+  const health = await resultWithin(
+    machineClock,
+    MEMBERS_TIMEOUT_MS,
+    callNotifier<Health>(flags, call).catch(() => null),
+  );
   return stripControlCharacters(health?.members ?? []);
 }
 

@@ -19,6 +19,8 @@ export class HeldSilence {
   private id: string | null = null;
   /** The request to create the silence, until it succeeds. If only its response was lost, the silence exists. */
   private unconfirmed: { readonly key: string; readonly durationMs: number } | null = null;
+  /** The idempotency key of the request that created the silence. Null once another silence has replaced it. */
+  private createdWithKey: string | null = null;
   /** Whether someone else has expired the silence, after which it is never renewed. */
   private isReleased = false;
 
@@ -33,7 +35,13 @@ export class HeldSilence {
    * while the server was unavailable.
    */
   async extend(durationMs: number): Promise<void> {
-    const current = await this.read();
+    const current = await this.read().catch(async (error: unknown) => {
+      const key = this.unconfirmed === null ? this.createdWithKey : null;
+      if (key === null || !(error instanceof ResponseError) || error.status !== 503) throw error;
+      // During a Redis outage, this can mean that the notifier lacks the silence. The same key gives it the same ID.
+      await this.post(key, durationMs);
+      return this.read();
+    });
     if (this.isReleased) return;
     if (current === null) return this.create(durationMs);
     if (Date.parse(current.endsAt) < Date.now() + durationMs) await this.setEnd(current, durationMs);
@@ -48,10 +56,15 @@ export class HeldSilence {
 
   private async create(durationMs: number): Promise<void> {
     const { key } = (this.unconfirmed ??= { key: randomUUID(), durationMs });
+    await this.post(key, durationMs);
+    this.unconfirmed = null;
+  }
+
+  private async post(key: string, durationMs: number): Promise<void> {
     const nowMs = Date.now();
     const silence = { ...this.content, ...formatPeriod(nowMs, nowMs + durationMs) };
     this.id = await postSilence(this.flags, silence, this.console, key);
-    this.unconfirmed = null;
+    this.createdWithKey = key;
   }
 
   /**
@@ -76,6 +89,7 @@ export class HeldSilence {
     this.id = await postSilence(this.flags, silence, { ...this.console, err: () => undefined });
     if (this.id === current.id) return;
     // The silence expired between the two requests, so the server has created another one.
+    this.createdWithKey = null;
     const replaced = await callNotifier<Silence>(this.flags, { path: silencePath(current.id) });
     if (!wasExpiredEarly(replaced)) return;
     this.release();
