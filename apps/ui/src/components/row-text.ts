@@ -7,7 +7,7 @@ import { type DescribedAlert, DESCRIPTION_ANNOTATIONS } from '@tocsin/labels/nam
 import { type AlertTarget, findTarget, isReporterLabel, listSiteLabels } from '@tocsin/labels/naming/alert-target';
 import {
   CLUSTER_LABELS,
-  DISK_LABELS,
+  DEVICE_LABELS,
   ENVIRONMENT_LABELS,
   HOST_LABELS,
   NAMESPACE_LABELS,
@@ -48,7 +48,7 @@ const PLAIN_LABELS = [
   OBJECT_LABELS,
   POD_LABELS,
   ['name'],
-  DISK_LABELS,
+  DEVICE_LABELS,
   NAMESPACE_LABELS,
   HOST_LABELS,
   CLUSTER_LABELS,

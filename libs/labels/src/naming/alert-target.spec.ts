@@ -28,6 +28,10 @@ describe('getAlertTarget', () => {
     ['shop/cart-0', { ...SHOP, pod: 'cart-0', statefulset: 'cart', node: 'w2' }],
     ['shop/log-agent-x', { ...SHOP, pod: 'log-agent-x', uid: '1', node: 'w2' }],
     ['monitoring/kps-kube-state-metrics-x2x7q', STATE],
+    ['db1 /var', { instance: 'db1:9100', mountpoint: '/var', deployment: 'prod' }],
+    ['db1:9216', { instance: 'db1:9216', replicaset: 'rs0' }],
+    ['monitoring/kps-session-manager-x2x7q', { ...scrapedFrom('session-manager'), node: 'w2' }],
+    ['switch1 eth0', { ...scrapedFrom('snmp-exporter', 'switch1'), ifName: 'eth0' }],
     ['w2', KUBELET],
     ['10.0.0.5:10250', { ...KUBELET, node: '', endpoint: 'https-metrics' }],
     ['db.test:5432', { job: 'probe/shop/tcp', namespace: 'shop', instance: 'db.test:5432' }],
@@ -49,6 +53,11 @@ describe('getAlertTarget', () => {
   it.each<[string, string, Labels]>([
     ['shop/canary', 'shop/canary is Degraded', { ...SHOP, rollout: 'canary', phase: 'Degraded' }],
     ['shop', 'shop is stuck', SHOP],
+    ['shop/cart', 'cart has no address', { ...SHOP, service: 'cart', uid: '1' }],
+    ['shop/cart-0', 'cart-0 crashes', { ...SHOP, pod: 'cart-0', deployment: 'prod' }],
+    ['shop/cart', 'See 10.42.1.28:8080', { ...scrapedFrom('rollouts'), exported_namespace: 'shop', name: 'cart' }],
+    ['10.0.0.5 eth0', 'eth0 flaps on monitoring/kps-node-exporter-x2x7q', { ...NODE, device: 'eth0' }],
+    ['monitoring/nightly', 'nightly is late', { ...scrapedFrom('pushgateway', ''), job: 'nightly' }],
     ['monitoring/nightly', 'The backup nightly failed', { ...scrapedFrom('backups'), schedule: 'nightly' }],
     [
       'billing',

@@ -5,11 +5,12 @@ import { type Labels, labelValue, sortedNames } from '../label-set';
 import { AlertHints, type DescribedAlert } from './alert-hints';
 import {
   CLUSTER_LABELS,
-  DISK_LABELS,
+  DEVICE_LABELS,
   ENVIRONMENT_LABELS,
   HOST_LABELS,
   isAddress,
   isAttribute,
+  isExporterName,
   isNumber,
   isReporterName,
   NAMESPACE_LABELS,
@@ -65,13 +66,14 @@ export function findTarget(alert: DescribedAlert): AlertTarget {
   const hints = new AlertHints(alert);
   const [namespace] = hints.listPresent(NAMESPACE_LABELS);
   const [pod] = hints.listPresent(POD_LABELS);
+  const host = findHost(hints);
 
-  // 1. A Kubernetes object, or a pod that is clearly meant.
-  const object = findObject(hints, pod);
+  // 1. A Kubernetes object, or a pod that is clearly meant. Elsewhere, `deployment` or `replicaset` groups hosts.
+  const isPlainHost = host !== undefined && namespace === undefined && pod === undefined;
+  const object = isPlainHost ? undefined : findObject(hints, pod);
   if (object !== undefined) return toTarget(namespace, object);
 
   // 2. The pod, if it reports on itself.
-  const host = findHost(hints);
   const part = findPart(hints, pod, host);
   const candidates = { namespace, pod, host, part };
   if (isAboutPod(hints, candidates)) return toTarget(namespace, pod, part);
@@ -119,14 +121,24 @@ function findObject(hints: AlertHints, pod: string | undefined): string | undefi
   if (pod === undefined) return object;
   if (object !== undefined) {
     const ownsPod = hints.read(pod).startsWith(`${hints.read(object)}-`);
-    return ownsPod && (hints.pointsTo(pod) || !hints.pointsTo(object)) ? pod : object;
+    if (hints.pointsTo(object)) return ownsPod && hints.pointsTo(pod) ? pod : object;
+    return ownsPod || hints.findMention(pod) < Infinity ? pod : object;
   }
+  // Some rules about a host's device mention the pod of its exporter.
+  if (isFromHostExporter(hints) && hints.listPresent(DEVICE_LABELS).length > 0) return undefined;
   if (hints.findMention(pod) < Infinity) return pod;
   // An alert such as `NodeOutOfPodCapacity` is named after pods, but has only that of its exporter.
   if (isReporterName(hints.read(pod)) && hints.read('node') !== '' && hints.pointsTo('node')) return undefined;
+  if (isReportedOn(hints, 'service', pod) && hints.findMention('service') < Infinity) return undefined;
   // A scrape doesn't add these labels, so the series itself is about a pod.
   const hasPodLabels = hints.listPresent(['uid', 'image', 'exported_pod']).length > 0;
   return hasPodLabels || hints.isNamedAfter('pod') || hints.isNamedAfter('container') ? pod : undefined;
+}
+
+/** Returns whether the pod is an exporter, and a label such as `job` or `service` names something other than it. */
+function isReportedOn(hints: AlertHints, name: string, pod: string | undefined): boolean {
+  const value = hints.read(name);
+  return isExporterName(hints.read(pod)) && !isExporterName(value) && !hints.read(pod).includes(value);
 }
 
 /** Prefers a name to an IP address, and among names, one that the alert points to. */
@@ -177,9 +189,11 @@ function listOtherLabels(hints: AlertHints): string[] {
   return names.filter((name) => !sites.includes(name)).slice(0, MAX_OTHER_LABELS);
 }
 
-function isAboutPod(hints: AlertHints, { pod, host, part }: Candidates): boolean {
+function isAboutPod(hints: AlertHints, { namespace, pod, host, part }: Candidates): boolean {
   if (pod === undefined || isReporterName(hints.read(pod)) || isUrl(hints.read(host))) return false;
   if (host !== 'instance' && hints.pointsTo(host)) return false;
+  // The pod isn't in that namespace, so it only reports on something there.
+  if (namespace === 'exported_namespace' && part !== undefined) return false;
   // The instance is the pod's address. Without that label, the rule has chosen to aggregate by pod.
   if (host === undefined || hints.pointsTo('instance')) return true;
   return part !== 'name' && !hints.pointsTo(part);
@@ -187,9 +201,10 @@ function isAboutPod(hints: AlertHints, { pod, host, part }: Candidates): boolean
 
 function isAboutHost(hints: AlertHints, { namespace, pod, host, part }: Candidates): boolean {
   if (host === undefined) return false;
-  if (isFromHostExporter(hints) || isUrl(hints.read(host)) || DISK_LABELS.includes(part ?? '')) return true;
+  if (isFromHostExporter(hints) || isUrl(hints.read(host)) || DEVICE_LABELS.includes(part ?? '')) return true;
   const isScrapedAddress = host === 'instance' && /:\d{1,5}$/.test(hints.read(host));
-  // In Kubernetes, `node` may only say where the exporter runs.
+  // In Kubernetes, `node` may only say where the pod runs.
+  if (host.includes('node') && pod !== undefined && !isExporterName(hints.read(pod))) return hints.pointsTo(host);
   if (!isScrapedAddress) return part === undefined || namespace === undefined || hints.pointsTo(host);
   if (part !== undefined) return pod === undefined && isPartOfInstance(hints, part, namespace);
   // The address is usually that of the pod, but an exporter may put the server that it queries there.
@@ -218,8 +233,8 @@ function isPartOfInstance(hints: AlertHints, part: string, namespace: string | u
 /** Lists labels for an alert that points to no object or host. An exporter that has failed is named here. */
 function listLastResorts(hints: AlertHints, { namespace, pod }: Candidates): string[] {
   const owners = hints.listPresent([...POD_LABELS, ...SERVICE_LABELS, 'container', 'job']);
-  const hinted = owners.filter((name) => hints.pointsTo(name)).sort(ascending((name) => hints.findMention(name)));
-  if (hinted.length > 0) return [pod ?? hinted[0]!];
+  const [hinted] = owners.filter((name) => hints.pointsTo(name)).sort(ascending((name) => hints.findMention(name)));
+  if (hinted !== undefined) return [pod === undefined || isReportedOn(hints, hinted, pod) ? hinted : pod];
   // An alert that points only to its namespace or cluster isn't about the exporter.
   const isAboutScope = [namespace, ...listSiteLabels(hints.labels)].some((name) => hints.pointsTo(name));
   const owner = owners.find((name) => !isAboutScope || !isReporterName(hints.read(name)));

@@ -16,11 +16,12 @@ export const HOST_LABELS = [
   ...['host', 'hostname', 'Hostname', 'host_name', 'instance_name', 'exported_instance', 'instance', 'target'],
 ];
 
-export const DISK_LABELS = ['mountpoint', 'device', 'disk'];
+/** The labels that mean nothing without their host. */
+export const DEVICE_LABELS = ['mountpoint', 'device', 'disk', 'interface', 'ifName'];
 
 /** The labels that name something within a host or an application, even if the alert's texts don't mention it. */
 export const PART_LABELS = [
-  ...['name', ...DISK_LABELS, 'volume', 'persistentvolume', 'interface', 'ifName', 'consumergroup', 'queue', 'topic'],
+  ...['name', ...DEVICE_LABELS, 'volume', 'persistentvolume', 'consumergroup', 'queue', 'topic'],
   ...['datname', 'database', 'slo', 'container_name', 'application', 'exported_service', 'exported_job'],
 ];
 
@@ -50,9 +51,14 @@ export function isAttribute(name: string, value: string): boolean {
   return ATTRIBUTE_WORDS.has(lastWord) || name.startsWith('__') || ATTRIBUTE_VALUE.test(value);
 }
 
-/** Returns whether a pod, service, or job is named like a program that reports on other things. */
+/** Returns whether a pod, service, or job is named like a program that only reports on other things. */
+export function isExporterName(value: string): boolean {
+  return /exporter|pushgateway|cadvisor|-metrics\b/.test(value);
+}
+
+/** Like `isExporterName`, but includes programs that also report on themselves, such as controllers. */
 export function isReporterName(value: string): boolean {
-  return /exporter|pushgateway|cadvisor|-(?:metrics|operator|controller|manager|mgr|collector|agent)\b/.test(value);
+  return isExporterName(value) || /-(?:operator|controller|manager|mgr|collector|agent)\b/.test(value);
 }
 
 /** Returns whether a value is only a number, which says nothing without its label's name. */
