@@ -224,6 +224,13 @@ describe('a trend', () => {
     expect(listTrends()).toEqual(['30s 61% → 1%', '90s', '150s']);
   });
 
+  it('says when it ends if it is minutes old', async () => {
+    const { notifier, fire, messages } = await start({ route: { group_wait: '5m' } });
+    await fire([DB1]);
+    await notifier.pass(6 * MINUTE_MS);
+    expect(messages[0]?.text).toMatch(/1% in 1h until \d\d:\d\d/);
+  });
+
   it('is forgotten after 15 minutes', async () => {
     const { notifier, fire, listTrends, countOutcomes } = await start({ route: { group_wait: '16m' } });
     await fire([DB1]);
@@ -262,6 +269,28 @@ describe('a storm', () => {
     await notifier.pass(1_000);
     expect(evaluator.hangingCount).toBe(0);
     expect(await countOutcomes()).toEqual({ timeout: 4, limited: 36 });
+  });
+
+  it('of alerts that can have no trend leaves the loads to others', async () => {
+    const { notifier, fire, countOutcomes } = await start({ route });
+    await fire(listHosts(30, 2), { generatorURL: 'http://evaluator/graph?g0.expr=up==0' });
+    await notifier.pass(10_000);
+    await fire([DB1]);
+    await notifier.pass(10_000);
+    expect(await countOutcomes()).toEqual({ unsuitable: 30, loaded: 1 });
+  });
+
+  it("of pending alerts isn't read from Prometheus", async () => {
+    const rules = toResponse({ groups: [] }).body.padEnd(5 * 1024 * 1024);
+    const prometheus = await started.add(
+      HttpPeer.start(({ target }, response) =>
+        target.includes('rule_name') ? response.end(rules) : response.writeHead(404).end(),
+      ),
+    );
+    const { notifier, fire, countOutcomes } = await start({ options: { evaluator: () => [prometheus.origin()] } });
+    await fire([DB1]);
+    await notifier.pass(3_000);
+    await expect.poll(countOutcomes, { timeout: 20_000 }).toEqual({ failed: 1 });
   });
 
   it('of more than 1,000 alerts of a rule causes no load', async () => {

@@ -163,9 +163,13 @@ export class DatasourceClient {
    * Finds the PromQL rule of a firing alert. Null if the alert doesn't come from our evaluator, whose datasource might
    * then have unrelated metrics. Throws if the request fails.
    */
-  async findAlertSource({ labels, generatorURL }: GraphedAlert, deadlineMs: number): Promise<AlertSource | null> {
+  async findAlertSource(
+    { labels, generatorURL }: GraphedAlert,
+    deadlineMs: number,
+    maxBytes?: number,
+  ): Promise<AlertSource | null> {
     const path = buildRulesPath(readAlertName(labels), labels);
-    const { response, server } = await this.evaluator.getWithServer(path, this.getRemainingMs(deadlineMs));
+    const { response, server } = await this.evaluator.getWithServer(path, this.getRemainingMs(deadlineMs), maxBytes);
     const lookup = readRules(response, labels);
     if (lookup.kind === 'failed') throw new Error(lookup.reason);
     if (lookup.kind !== 'rules') return null;

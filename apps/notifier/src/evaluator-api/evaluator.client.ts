@@ -34,7 +34,7 @@ interface ServedResponse {
   readonly server: Evaluator;
 }
 
-/** The default timeout, which allows for slow queries. */
+/** The default timeout for a remote server, which allows for slow queries. */
 const TIMEOUT_MS = 60_000;
 const MAX_BYTES = 64 * 1024 * 1024;
 
@@ -55,15 +55,15 @@ export class EvaluatorClient {
   }
 
   /** Sends a GET request. `path` is relative to the evaluator's URL, such as `api/v1/rules?type=alert`. */
-  async get(path: string, timeoutMs = TIMEOUT_MS): Promise<EvaluatorResponse> {
-    return (await this.getWithServer(path, timeoutMs)).response;
+  async get(path: string, timeoutMs?: number, maxBytes?: number): Promise<EvaluatorResponse> {
+    return (await this.getWithServer(path, timeoutMs, maxBytes)).response;
   }
 
   /** Like `get`, but also returns the evaluator that responded, for requests whose responses must belong together. */
-  async getWithServer(path: string, timeoutMs: number): Promise<ServedResponse> {
+  async getWithServer(path: string, timeoutMs?: number, maxBytes?: number): Promise<ServedResponse> {
     const evaluator = this.options.evaluator();
     if (evaluator === null) return { response: { kind: 'no evaluator' }, server: this };
-    if (!('get' in evaluator)) return this.requestWithFailover(evaluator, path, timeoutMs);
+    if (!('get' in evaluator)) return this.requestWithFailover(evaluator, path, timeoutMs ?? TIMEOUT_MS, maxBytes);
     return { response: await this.requestLocally(evaluator, path, timeoutMs), server: this };
   }
 
@@ -80,10 +80,14 @@ export class EvaluatorClient {
   }
 
   /** Only queries time out, because they wait for a datasource. If this process is busy, it isn't unavailable. */
-  private async requestLocally(evaluator: LocalEvaluator, path: string, timeoutMs: number): Promise<EvaluatorResponse> {
+  private async requestLocally(
+    evaluator: LocalEvaluator,
+    path: string,
+    timeoutMs = Infinity,
+  ): Promise<EvaluatorResponse> {
     const timeout = new AbortController();
     const isQuery = path.startsWith('api/v1/query');
-    const timer = isQuery ? this.client.clock.setTimer(timeoutMs, () => timeout.abort()) : null;
+    const timer = isQuery && timeoutMs < Infinity ? this.client.clock.setTimer(timeoutMs, () => timeout.abort()) : null;
     try {
       return { kind: 'response', ...(await evaluator.get(`/${path}`, timeout.signal)) };
     } catch (error) {
@@ -95,12 +99,17 @@ export class EvaluatorClient {
   }
 
   /** Returns the first response below 502, or else the last failure. A proxy sends 502 or 504 for a stopped server. */
-  private async requestWithFailover(urls: readonly string[], path: string, timeoutMs: number): Promise<ServedResponse> {
+  private async requestWithFailover(
+    urls: readonly string[],
+    path: string,
+    timeoutMs: number,
+    maxBytes?: number,
+  ): Promise<ServedResponse> {
     const preferred = urls.filter((url) => url === this.preferredUrl);
     let last: ServedResponse = { response: { kind: 'no evaluator' }, server: this };
     for (const baseUrl of new Set([...preferred, ...urls])) {
       const server = this.getRemote(baseUrl);
-      const response = await server.get(path, timeoutMs);
+      const response = await server.get(path, timeoutMs, maxBytes);
       last = { response, server };
       if (response.kind === 'no evaluator') break;
       if (response.kind === 'failed' || response.status >= 502) continue;
@@ -111,19 +120,24 @@ export class EvaluatorClient {
   }
 
   private getRemote(baseUrl: string): Evaluator {
-    const server: Evaluator = { get: (path, timeoutMs) => this.request(baseUrl, path, timeoutMs) };
+    const server: Evaluator = { get: (path, timeoutMs, maxBytes) => this.request(baseUrl, path, timeoutMs, maxBytes) };
     const remote =
       this.remotesByUrl.get(baseUrl) ?? new RemoteEvaluatorClient(server, this.client.clock, this.client.log);
     this.remotesByUrl.set(baseUrl, remote);
     return remote;
   }
 
-  private async request(baseUrl: string, path: string, timeoutMs: number): Promise<EvaluatorResponse> {
+  private async request(
+    baseUrl: string,
+    path: string,
+    timeoutMs: number,
+    maxBytes = MAX_BYTES,
+  ): Promise<EvaluatorResponse> {
     const url = `${baseUrl.replace(/(?<!\/)\/+$/, '')}/${path}`;
-    const request = { headers: { accept: 'application/json' }, timeoutMs, maxBodyBytes: MAX_BYTES, baseUrl };
+    const request = { headers: { accept: 'application/json' }, timeoutMs, maxBodyBytes: maxBytes, baseUrl };
     const result = await this.http.request('GET', url, request);
     if (result.kind === 'error') return { kind: 'failed', reason: `evaluator unavailable: ${result.message}` };
-    if (result.truncated) return { kind: 'failed', reason: `response of the evaluator exceeds ${MAX_BYTES} bytes` };
+    if (result.truncated) return { kind: 'failed', reason: `response of the evaluator exceeds ${maxBytes} bytes` };
     // The evaluator rejected the notifier's credentials. Forwarding the status would make the browser ask for a
     // password.
     if (result.status === 401 || result.status === 403) {

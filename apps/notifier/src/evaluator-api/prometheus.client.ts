@@ -39,19 +39,21 @@ export class PrometheusClient implements Evaluator {
   ) {}
 
   /** Responds to a request for a path below `api/`. Never throws. */
-  async get(path: string, timeoutMs: number): Promise<EvaluatorResponse> {
+  async get(path: string, timeoutMs: number, maxBytes?: number): Promise<EvaluatorResponse> {
     const [endpoint = ''] = path.split('?', 1);
     try {
       switch (endpoint) {
         case 'api/v1/rules':
-          return toResponse(await this.loadRules(new URLSearchParams(path.slice(endpoint.length)), timeoutMs));
+          return toResponse(
+            await this.loadRules(new URLSearchParams(path.slice(endpoint.length)), timeoutMs, maxBytes),
+          );
         case 'api/tocsin/v1/rules/health':
           return toResponse(await this.loadHealth(timeoutMs));
         case 'api/tocsin/v1/rules/status':
           return toResponse(await this.loadStatus(timeoutMs));
         default: {
           const isServed = endpoint.startsWith('api/v1/') && (await this.hasMetrics(timeoutMs));
-          return isServed ? await this.server.get(path, timeoutMs) : { kind: 'no evaluator' };
+          return isServed ? await this.server.get(path, timeoutMs, maxBytes) : { kind: 'no evaluator' };
         }
       }
     } catch (error) {
@@ -60,11 +62,11 @@ export class PrometheusClient implements Evaluator {
     }
   }
 
-  private async loadRules(params: URLSearchParams, timeoutMs: number): Promise<Rules> {
+  private async loadRules(params: URLSearchParams, timeoutMs: number, maxBytes?: number): Promise<Rules> {
     // The alerts are needed even with `exclude_alerts`, to sum them up.
     const forwarded = new URLSearchParams([...params].filter(([name]) => name === 'type' || name === 'rule_name[]'));
     const [{ groups }, sending] = await Promise.all([
-      this.load(`api/v1/rules?${forwarded}`, RULES, timeoutMs),
+      this.load(`api/v1/rules?${forwarded}`, RULES, timeoutMs, maxBytes),
       this.loadIfServed('api/v1/status/config', CONFIG, timeoutMs),
     ]);
     return toTocsinRules(groups, sending ?? SENT_UNCHANGED, params);
@@ -100,8 +102,8 @@ export class PrometheusClient implements Evaluator {
   }
 
   /** Returns the data at a path. Throws if the request fails or the data doesn't match the schema. */
-  private async load<Data>(path: string, schema: Schema<Data>, timeoutMs: number): Promise<Data> {
-    return parseResponse(path, await this.server.get(path, timeoutMs), schema);
+  private async load<Data>(path: string, schema: Schema<Data>, timeoutMs: number, maxBytes?: number): Promise<Data> {
+    return parseResponse(path, await this.server.get(path, timeoutMs, maxBytes), schema);
   }
 
   /** Like `load`, but returns null if the server doesn't have the path, or if a proxy forbids it. */

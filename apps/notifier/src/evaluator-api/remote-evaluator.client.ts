@@ -22,9 +22,9 @@ export class RemoteEvaluatorClient implements Evaluator {
     this.targetCount = new TargetCountClient(server, clock);
   }
 
-  async get(path: string, timeoutMs: number): Promise<EvaluatorResponse> {
+  async get(path: string, timeoutMs: number, maxBytes?: number): Promise<EvaluatorResponse> {
     const api = path.startsWith('api/') ? await this.identify(timeoutMs) : this.server;
-    const response = 'get' in api ? await api.get(path, timeoutMs) : api;
+    const response = 'get' in api ? await api.get(path, timeoutMs, maxBytes) : api;
     // Another program may be taking over the address, as in a migration.
     const isReplaced = path.startsWith('api/tocsin/') && isUnknownPath(response);
     if (response.kind === 'failed' || isReplaced) this.identified = null;

@@ -15,7 +15,8 @@ export type EvaluatorResponse =
 
 /** An evaluator's HTTP API. See `EvaluatorClient`. */
 export interface Evaluator {
-  get(path: string, timeoutMs: number): Promise<EvaluatorResponse>;
+  /** `maxBytes` lowers the limit on the size of a remote server's response. */
+  get(path: string, timeoutMs: number, maxBytes?: number): Promise<EvaluatorResponse>;
 }
 
 /**

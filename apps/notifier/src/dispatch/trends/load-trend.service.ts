@@ -1,5 +1,7 @@
 import { Injectable } from '@nestjs/common';
+import { extractExpression } from '@tocsin/api/alert-origin';
 import { Log } from '@tocsin/common/log/log';
+import { isBug } from '@tocsin/common/log/stack';
 import { Clock, resultWithin } from '@tocsin/common/time/clock';
 import { hasPassed } from '@tocsin/common/time/set-back';
 import { MINUTE_MS } from '@tocsin/common/time/units';
@@ -15,6 +17,12 @@ const TIMEOUT_MS = 5_000;
 
 /** A trend evaluates the rule's whole expression at every step, so slower rules get none. */
 const MAX_EVALUATION_SECONDS = 1;
+
+/** Prometheus lists all of a rule's alerts, even pending ones. Parsing more than this would hold up notifications. */
+const MAX_RULES_BYTES = 4 * 1024 * 1024;
+
+/** Any client can set an alert's link, so the expression in a longer one isn't parsed. */
+const MAX_LINK_LENGTH = 2_000;
 
 type LoadResult =
   | { readonly outcome: 'loaded'; readonly trend: DrawnTrend }
@@ -42,6 +50,7 @@ export class LoadTrendService {
   }
 
   private async queryWithinLimits(alert: Alert, nowMs: number): Promise<LoadResult> {
+    if (linksToUnsuitableRule(alert)) return { outcome: 'unsuitable' };
     this.recentStartsMs = this.recentStartsMs.filter((startMs) => !hasPassed(MINUTE_MS, startMs, nowMs));
     if (this.runningCount >= MAX_RUNNING_LOADS || this.recentStartsMs.length >= MAX_LOADS_PER_MINUTE) {
       return { outcome: 'limited' };
@@ -53,14 +62,15 @@ export class LoadTrendService {
     try {
       return (await resultWithin(this.clock, TIMEOUT_MS, running)) ?? { outcome: 'timeout' };
     } catch (error) {
-      this.log.debug('Cannot load a trend; the notification goes out without it', { err: error });
+      if (isBug(error)) this.log.error('Unexpected error while loading a trend', { err: error });
+      else this.log.debug('Cannot load a trend; the notification goes out without it', { err: error });
       return { outcome: hasPassed(TIMEOUT_MS, nowMs, this.clock.nowMs()) ? 'timeout' : 'failed' };
     }
   }
 
   private async query(alert: Alert, nowMs: number): Promise<LoadResult> {
     const deadlineMs = nowMs + TIMEOUT_MS;
-    const source = await this.datasource.findAlertSource(alert, deadlineMs);
+    const source = await this.datasource.findAlertSource(alert, deadlineMs, MAX_RULES_BYTES);
     if (source === null) return { outcome: 'not_found' };
     const condition = findTrendCondition(source.rule.query);
     if (condition === null) return { outcome: 'unsuitable' };
@@ -70,4 +80,10 @@ export class LoadTrendService {
     const trend = drawTrend(graph, condition);
     return trend === null ? { outcome: 'unsuitable' } : { outcome: 'loaded', trend };
   }
+}
+
+/** Recognizes rules such as `up == 0` without a request, so that their alerts don't use up the loads of an outage. */
+function linksToUnsuitableRule({ generatorURL }: Alert): boolean {
+  const expr = generatorURL.length > MAX_LINK_LENGTH ? '' : extractExpression(generatorURL);
+  return expr !== '' && findTrendCondition(expr) === null;
 }

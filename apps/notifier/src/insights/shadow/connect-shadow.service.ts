@@ -21,6 +21,7 @@ interface ShadowOverrides {
   readonly configSource: ShadowConfigSource;
   readonly readOnlyBecause: string;
   readonly isShadow: true;
+  readonly hasTrends: false;
 }
 
 /**
@@ -54,6 +55,7 @@ export async function connectShadow(
       configSource: config,
       readOnlyBecause: `this is a shadow: make changes at ${client.replicas[0]?.url}`,
       isShadow: true,
+      hasTrends: false,
     };
   };
 }
