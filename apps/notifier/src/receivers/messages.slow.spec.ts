@@ -271,6 +271,31 @@ describe("Tocsin's message", () => {
     expect((await send(kind, about(workers.slice(0, 6)))).body).not.toContain('restarted');
   });
 
+  it('counts the alerts that share only their cluster', async () => {
+    const alerts = ['a', 'b'].map((host) => anAlert({ alertname: 'Down', host, cluster: 'prod' }));
+    expect((await send('ntfy', about(alerts, { groupLabels: {} }))).title).toBe('Down (2 alerts) in prod');
+  });
+
+  it('names an alert in a push if its text has only a longer name', async () => {
+    const alerts = ['db1', 'db2'].map((host) => anAlert({ alertname: 'Lag', host }, { summary: `Behind ${host}0` }));
+    expect((await send('ntfy', about(alerts))).body).toContain('db1: Behind db10');
+  });
+
+  it.each([
+    ['Full\n  LABELS = map[instance:[::1]:80 job:db]', 'Full'],
+    ['map[a:b] is full, see x[5m]', 'is full, see x[5m]'],
+    ['`run --labels=app=web --image=y`', '`run --labels=app=web --image=y`'],
+    ['```\nls *\n```', '`ls *`'],
+    ['```\nrm a\nls b\n```', "''' rm a ls b '''"],
+  ])('shows the description %j in Slack, alone and in a group', async (description, expected) => {
+    const alert = anAlert({ alertname: 'A', host: 'a' }, { summary: 'Try `grep "a  b"`', description });
+    for (const alerts of [[alert], [alert, disk]]) {
+      const { body } = await send('slack', about(alerts));
+      expect(body.split(/\n| · | \(/)).toContain(expected);
+      expect(body).toContain('`grep "a  b"`');
+    }
+  });
+
   it('shortens descriptions before it drops an alert', async () => {
     const alerts = ['a', 'b', 'c', 'd', 'e'].map((host) =>
       anAlert({ alertname: 'Down', host }, { summary: 'Down', description: `${host} failed. ${'Why? '.repeat(90)}` }),

@@ -16,9 +16,13 @@ const MAX_TEXT_LENGTH = 1_000;
 /** Matches what `{{ $labels }}` prints in Prometheus and in Grafana, with its caption. Its end may have been cut off. */
 const LABEL_DUMP = /(?:\blabels ?[=:] ?)?\bmap\[(?:.{0,4000}\]|.*)|\blabels ?[=:] ?\{?\w{1,64}=.*/gi;
 
-/** Returns a text without the dump of all labels that many rules append to their description. */
-export function removeLabelDumps(text: string): string {
-  return text.replace(LABEL_DUMP, '');
+/** Returns where a text first has a value as a whole word, or `Infinity` if it doesn't. */
+export function findWord(text: string, value: string): number {
+  if (value === '') return Infinity;
+  for (let at = text.indexOf(value); at >= 0; at = text.indexOf(value, at + value.length)) {
+    if (!/[\w-]/.test(text.charAt(at - 1) + text.charAt(at + value.length))) return at;
+  }
+  return Infinity;
 }
 
 /** Reads an alert's labels, and finds out which of them the rule's author thought important. */
@@ -49,11 +53,7 @@ export class AlertHints {
     const text = (this.text ??= this.joinTexts());
     const value = this.read(name);
     // A number could match the measured value, and then the alert's title would change with that value.
-    if (isNumber(value)) return Infinity;
-    for (let at = text.indexOf(value); at >= 0; at = text.indexOf(value, at + value.length)) {
-      if (!/[\w-]/.test(text.charAt(at - 1) + text.charAt(at + value.length))) return at;
-    }
-    return Infinity;
+    return isNumber(value) ? Infinity : findWord(text, value);
   }
 
   /** Returns whether the annotations mention a label's value, or the alert is named after it, as `NodeDown` is. */
@@ -69,6 +69,6 @@ export class AlertHints {
 
   private joinTexts(): string {
     const texts = DESCRIPTION_ANNOTATIONS.map((name) => labelValue(this.annotations, name)?.slice(0, MAX_TEXT_LENGTH));
-    return removeLabelDumps(texts.join('\n'));
+    return texts.join('\n').replace(LABEL_DUMP, '');
   }
 }

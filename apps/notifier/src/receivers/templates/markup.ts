@@ -1,6 +1,7 @@
 import { oneLine } from '@tocsin/common/text';
 import type { TextMap } from '@tocsin/go/maps';
 import { escapeHtml } from '@tocsin/go/text/escape';
+import { mapAroundCode } from './code-spans';
 
 /** How a service formats text. `bold` and `link` take text that is already escaped, and a URL from `httpUrl`. */
 export interface Markup {
@@ -54,25 +55,16 @@ export const SLACK_WITH_LINK_NAMES: Markup = { ...SLACK, escape: (plain) => disa
 
 export const GOOGLE_CHAT: Markup = { ...SLACK, escape: BOT_MARKDOWN.escape };
 
-/** Matches one line of code in backticks. Slack ignores backticks within a word, and would format what they enclose. */
-const CODE_SPAN = /(?<=^|[\s("':])(`{1,3})([^`\p{Cc}\p{Zl}\p{Zp}]+)\1(?=$|[\s)"'.,:;!?])/gu;
-
 function escapeAroundCode(plain: string): string {
-  let text = '';
-  let end = 0;
-  for (const { 0: span, 2: code = '', index } of plain.matchAll(CODE_SPAN)) {
-    // No command needs the mentions that notify a whole channel.
-    const harmless = code.trim().replace(/(?<!\w)@(?=(?:everyone|here|channel|all)(?![\w-]|\.\w))/g, '@\u200b');
-    if (harmless === '') continue;
-    text += `${disableSlackMarkup(plain.slice(end, index))}\`${harmless}\``;
-    end = index + span.length;
-  }
-  return slackText(text + disableSlackMarkup(plain.slice(end))).trim();
+  // No command needs the mentions that notify a whole channel.
+  const escapeCode = (code: string) =>
+    code.replace(/(?<!\w)@(?=(?:everyone|here|channel|all)(?![\w-]|\.\w))/g, '@\u200b');
+  return slackText(mapAroundCode(plain, disableSlackMarkup, escapeCode));
 }
 
 /** Also breaks Markdown's links, because Mattermost, Discord, and Rocket.Chat accept Slack's requests. */
 function disableSlackMarkup(plain: string): string {
-  return disableFormatting(plain.replace(/[\s\p{Cc}]+/gu, ' ')).replaceAll('](', ']\u200b(');
+  return disableFormatting(plain).replaceAll('](', ']\u200b(');
 }
 
 /** Escapes plain text for Slack, where `<!channel>` in an alert would otherwise notify everyone. */

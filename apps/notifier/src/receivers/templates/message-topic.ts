@@ -28,11 +28,15 @@ export function describeTopic(
   const commonName = readFirst(labels, ['alertname']);
   const names = commonName === '' ? unique(alerts.map(getAlertName)).filter(Boolean) : [commonName];
   const name = joinShown([toLine(names[0] ?? 'Alert', MAX_NAME_LENGTH)], names.length);
-  const { target, scope } = describePlace(alerts.slice(0, MAX_COMPARED_ALERTS), labels, groupLabels);
-  if (target === '' && scope === '' && alerts.length > 1 && names.length === 1) {
-    // The alerts share no place, so say how far the problem has spread.
+  const { target, scope, isOnlySite } = describePlace(alerts.slice(0, MAX_COMPARED_ALERTS), labels, groupLabels);
+  if (isOnlySite && alerts.length > 1 && names.length === 1) {
+    // The alerts share at most a cluster, so say how far the problem has spread.
     const count = `${formatThousands(alerts.length)} alerts`;
-    return { name, place: count, topic: `${name} (${count})` };
+    return {
+      name,
+      place: joinNonEmpty([count, scope], ' in '),
+      topic: joinNonEmpty([`${name} (${count})`, scope], ' in '),
+    };
   }
   return {
     name,
@@ -46,7 +50,7 @@ function describePlace(
   alerts: readonly NotifiedAlert[],
   labels: Labels,
   groupLabels: Labels,
-): Record<'target' | 'scope', string> {
+): { target: string; scope: string; isOnlySite: boolean } {
   const read = (name: string): string => labelValue(labels, name) ?? '';
   const targets = alerts.map(findTarget);
   const isShared = (name = ''): boolean =>
@@ -70,6 +74,7 @@ function describePlace(
   const words = target.split(/[ /]/);
   return {
     target,
+    isOnlySite: target === '' && scopes.length === sites.length,
     scope: joinNonEmpty(
       unique(values).filter((value) => !words.includes(value)),
       ' ',
