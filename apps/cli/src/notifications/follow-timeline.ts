@@ -52,13 +52,15 @@ export function reportStart({ historyBeginsAt }: HistoryStart, console: Console)
   if (historyBeginsAt !== undefined) console.err(`The timeline begins only at ${formatEventTime(historyBeginsAt)}.\n`);
 }
 
-/** Retries for as long as the notifier or its storage is unavailable. */
+/** Retries for as long as the notifier or its storage is unavailable, or limits the request rate. */
 async function fetchFeed(flags: FlagValues, query: URLSearchParams, console: Console): Promise<TimelineFeed> {
   for (let attempt = 1; ; attempt++) {
     try {
       return await callNotifier<TimelineFeed>(flags, { path: `${PATH}/feed?${query}`, expectedField: 'hasGap' });
     } catch (error) {
-      const isTemporary = error instanceof UnreachableError || (error instanceof ResponseError && error.status >= 500);
+      const isTemporary =
+        error instanceof UnreachableError ||
+        (error instanceof ResponseError && (error.status >= 500 || error.status === 429));
       if (!isTemporary) throw error;
       if (attempt === 1) console.err(`Cannot read the timeline; retrying: ${error.message}\n`);
       await sleep(POLL_INTERVAL_MS);
@@ -75,7 +77,7 @@ function flushOutput(): Promise<void> {
 
 function readCursor(file: string): string | null {
   const text = withCursorFile(file, () => (existsSync(file) ? readFileSync(file, 'utf8').trim() : ''));
-  if (!/^[\d-]*$/.test(text)) throw new UsageError(`${file} is not a cursor file; choose another --cursor-file`);
+  if (!/^[\d@-]*$/.test(text)) throw new UsageError(`${file} is not a cursor file; choose another --cursor-file`);
   return text || null;
 }
 

@@ -55,11 +55,6 @@ function swapFiles(staged: string, path: string): string | null {
   const file = getStateFilePath(path);
   const previous = `${file}.before-restore`;
   const hasPrevious = existsSync(file);
-  // The history goes first, because its blocks would hide the restored audit entries that have the same IDs.
-  const history = getHistoryFilePath(path);
-  for (const suffix of ['', '-journal']) {
-    if (existsSync(history + suffix)) renameSync(history + suffix, `${history}.before-restore${suffix}`);
-  }
   renameSync(staged, `${file}.new`);
   if (hasPrevious) {
     rmSync(`${previous}-wal`, { force: true });
@@ -67,6 +62,13 @@ function swapFiles(staged: string, path: string): string | null {
     if (existsSync(`${file}-wal`)) renameSync(`${file}-wal`, `${previous}-wal`);
   }
   finishReplacing(file);
+  // The history goes last, so that a crash can't leave the old state without it.
+  const history = getHistoryFilePath(path);
+  for (const suffix of ['', '-journal']) {
+    const kept = `${history}.before-restore${suffix}`;
+    if (existsSync(history + suffix)) renameSync(history + suffix, kept);
+    else if (hasPrevious) rmSync(kept, { force: true });
+  }
   makeFilesPrivate(path, /^state\.sqlite/);
   return hasPrevious ? previous : null;
 }

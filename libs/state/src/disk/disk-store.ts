@@ -226,7 +226,7 @@ export class DiskStore extends MemoryStore {
       return await send();
     } catch (error) {
       if (describeError(error) !== HISTORY_CORRUPT) throw error;
-      this.log.error('The stored history was corrupt; older timeline events and audit entries are lost', {
+      this.log.error('The stored history was corrupt; some timeline events and audit entries may be lost', {
         err: HISTORY_CORRUPT,
       });
       this.unreadable.addLost(1);

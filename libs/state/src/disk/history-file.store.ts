@@ -1,7 +1,9 @@
-import { appendFileSync, existsSync, rmSync } from 'node:fs';
+import { appendFileSync, existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
+import { chunk } from '@tocsin/common/collections';
 import type { BlockRequest, IdRange, StoredBlock } from './block-table';
+import { LOG_TABLES } from './disk-table';
 import { PRIVATE_FILE_MODE } from './private-files.store';
 import { isCorrupt, isDiskFull, setAside, sqlite } from './state-file.store';
 
@@ -11,10 +13,12 @@ const SETUP = `
   CREATE TABLE IF NOT EXISTS block_data (data BLOB);
   CREATE TABLE IF NOT EXISTS blocks (table_name TEXT, id TEXT, data_row INTEGER, summary BLOB, UNIQUE (table_name, id))`;
 
+const BLOCKS_PER_COPY = 512;
+
 /** Sorts after every ID. */
 const END = '~';
 
-/** The error message of a request that found the structure of the file corrupt. The next request starts a new file. */
+/** The error message of a request that found the structure of the file corrupt. The next request uses a new file. */
 export const HISTORY_CORRUPT = 'history.sqlite was corrupt, and has been renamed to history.sqlite.corrupt';
 
 /** Returns the path of the file of blocks in a storage directory. */
@@ -43,8 +47,7 @@ export class HistoryFile {
       // Closing rolls back, and lets the next request notice if the file was deleted.
       this.close();
       if (!isCorrupt(error)) throw error;
-      setAside(this.file);
-      rmSync(`${this.file}-journal`, { force: true });
+      replaceCorruptFile(this.file);
       throw new Error(HISTORY_CORRUPT);
     }
   }
@@ -55,14 +58,81 @@ export class HistoryFile {
   }
 
   private connect(): DatabaseSync {
-    if (this.database !== null) return this.database;
-    if (!existsSync(this.file)) appendFileSync(this.file, '', { mode: PRIVATE_FILE_MODE });
-    this.database = new (sqlite().DatabaseSync)(this.file);
-    const isEmpty = this.database.prepare('PRAGMA page_count').get()?.['page_count'] === 0;
-    // Deleted blocks must give their space back to the disk.
-    if (isEmpty) this.database.exec('PRAGMA auto_vacuum = FULL');
-    this.database.exec(SETUP);
+    this.database ??= openFile(this.file);
     return this.database;
+  }
+}
+
+function openFile(file: string): DatabaseSync {
+  if (!existsSync(file)) appendFileSync(file, '', { mode: PRIVATE_FILE_MODE });
+  const database = new (sqlite().DatabaseSync)(file);
+  try {
+    const isEmpty = database.prepare('PRAGMA page_count').get()?.['page_count'] === 0;
+    // Deleted blocks must give their space back to the disk.
+    if (isEmpty) database.exec('PRAGMA auto_vacuum = FULL');
+    database.exec(SETUP);
+    return database;
+  } catch (error) {
+    database.close();
+    throw error;
+  }
+}
+
+/** Sets a file aside, and replaces it with one that has its readable blocks, as far as the disk has room for them. */
+function replaceCorruptFile(file: string): void {
+  const copy = `${file}.new`;
+  for (const suffix of ['', '-journal']) rmSync(copy + suffix, { force: true });
+  const source = new (sqlite().DatabaseSync)(file);
+  let target: DatabaseSync | undefined;
+  try {
+    target = openFile(copy);
+    copyReadableBlocks(source, target);
+  } catch (error) {
+    if (!isDiskFull(error)) throw error;
+  } finally {
+    target?.close();
+    source.close();
+  }
+  setAside(file);
+  rmSync(`${file}-journal`, { force: true });
+  renameSync(copy, file);
+}
+
+/** Copies the audit log first, and the newest blocks first. An unreadable block stays as an empty one, to mark the gap. */
+function copyReadableBlocks(source: DatabaseSync, target: DatabaseSync): void {
+  const query =
+    'SELECT summary, data FROM blocks JOIN block_data ON block_data.rowid = data_row WHERE blocks.rowid = ?';
+  const toBytes = (value: unknown): Uint8Array => (value instanceof Uint8Array ? value : new Uint8Array(1));
+  for (const table of LOG_TABLES.toSorted()) {
+    const rowsById = findBlockRows(source, table);
+    for (const ids of chunk([...rowsById.keys()].sort().reverse(), BLOCKS_PER_COPY)) {
+      const blocks = ids.map((id) => {
+        const [row] = selectUntilCorrupt(source, query, rowsById.get(id)!);
+        return { id, index: toBytes(row?.['summary']), data: toBytes(row?.['data']) };
+      });
+      addBlocks(target, table, blocks);
+    }
+  }
+}
+
+/** Returns the row of each block ID. It scans the table and its index from both ends, to get around corrupt pages. */
+function findBlockRows(database: DatabaseSync, table: string): Map<string, number> {
+  const scans = ['WHERE table_name = ? ORDER BY id', 'NOT INDEXED WHERE table_name = ? ORDER BY rowid'];
+  const rows = scans
+    .flatMap((scan) => [scan, `${scan} DESC`])
+    .flatMap((scan) => [...selectUntilCorrupt(database, `SELECT id, rowid FROM blocks ${scan}`, table)]);
+  return new Map(rows.map(({ id, rowid }) => [String(id), Number(rowid)]));
+}
+
+function* selectUntilCorrupt(
+  database: DatabaseSync,
+  query: string,
+  parameter: string | number,
+): Generator<Record<string, unknown>> {
+  try {
+    yield* database.prepare(query).iterate(parameter);
+  } catch (error) {
+    if (!isCorrupt(error)) throw error;
   }
 }
 

@@ -5,6 +5,7 @@ import { OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { createFailureLog, Log } from '@tocsin/common/log/log';
 import { Clock, resultWithin, type Timer } from '@tocsin/common/time/clock';
 import { type Actor, type AuditedChange, type AuditLog, logChange } from '@tocsin/http/server/access/audit-log';
+import pLimit from 'p-limit';
 import { StateConnection } from '../../storage/connection/state-connection';
 import { toHistoryStart } from '../../storage/timeline/event-json';
 import type { TimelineEvent } from '../../storage/timeline/timeline-event';
@@ -49,6 +50,8 @@ export class AuditService implements AuditLog {
   private retry: Timer | null = null;
   private isStopped = false;
   private readonly failure;
+  /** Every running search delays each turn of the event loop. */
+  private readonly searchTurns = pLimit(2);
 
   constructor(
     private readonly options: AuditOptions,
@@ -77,10 +80,12 @@ export class AuditService implements AuditLog {
   async list(query: AuditQuery, signal?: AbortSignal): Promise<AuditEntries> {
     const search = new AuditSearch(query);
     search.add(this.waiting.toReversed());
-    for await (const batches of this.store.batches({ fromMs: query.fromMs, toMs: query.toMs, signal })) {
-      search.add(decodeBatches(batches));
-      if (search.isCompleteAt(batches.at(-1)?.keptAtMs ?? Infinity)) break;
-    }
+    await this.searchTurns(async () => {
+      for await (const batches of this.store.batches({ fromMs: query.fromMs, toMs: query.toMs, signal })) {
+        search.add(decodeBatches(batches));
+        if (search.isCompleteAt(batches.at(-1)?.keptAtMs ?? Infinity)) break;
+      }
+    });
     // The store deletes old entries only in whole blocks.
     const retentionMs = this.options.auditRetentionMs;
     const kept = search.events.filter(({ atMs }) => atMs >= this.clock.nowMs() - retentionMs);

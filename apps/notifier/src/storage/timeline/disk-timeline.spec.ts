@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
@@ -62,6 +62,37 @@ describe('DiskTimeline', () => {
     expect(countUnreadable()).toBe(1);
   });
 
+  it('keeps the other blocks if a page with indexes is corrupt', async () => {
+    const { a, reopen } = await openOnDisk();
+    await appendNumbered(a, 241);
+    await maintainFully(aLog(a), 0);
+    const reopened = await reopen((path) => {
+      const file = join(path, 'history.sqlite');
+      const bytes = readFileSync(file);
+      const start = 4_096 * Math.floor(bytes.indexOf('"firstId":"000000000121"') / 4_096);
+      writeFileSync(file, bytes.fill(0, start, start + 4_096));
+    });
+    const onSkipped = vi.fn<() => void>();
+    const numbers = await listNumbers(aLog(reopened).batches({ onSkipped }));
+    expect(numbers).toEqual(expect.arrayContaining([0, 239]));
+    expect(numbers).not.toContain(120);
+    expect(numbers).toHaveLength(241 - 3 * onSkipped.mock.calls.length);
+  });
+
+  it('keeps the rows of a state that was replaced without its blocks', async () => {
+    const store = new MemoryStore();
+    const clock = new FakeClock();
+    const first = open(store, clock);
+    await appendNumbered(first, 4);
+    await maintainFully(aLog(first), 0);
+    for (const number of [1, 2, 3, 4]) {
+      const event = JSON.stringify({ atMs: 10 + number, kind: 'system', message: '' });
+      store.textTable('timeline').put(`00000000000${number}`, `${clock.nowMs() + 1}\n${event}`);
+    }
+    await appendNumbered(open(store, clock), 1, 15);
+    expect(await listNumbers(aLog(open(store, clock)).batches())).toEqual([15, 14, 13, 12, 11, 2, 1, 0]);
+  });
+
   it('gives way on a full disk down to 16 MiB, unless it must keep everything', async () => {
     const store = new MemoryStore();
     store.readFreeBytes = async () => 0;
@@ -71,9 +102,12 @@ describe('DiskTimeline', () => {
     const measureMib = async (givesWay: boolean) => {
       const log = aLog(timeline, { maxBytes: null, givesWay });
       await maintainFully(log, 0);
-      return Math.floor((await log.readUsage(0)).bytes / MIB);
+      return [(await log.readUsage(0)).bytes, log.givenUpBytes].map((bytes) => Math.floor(bytes / MIB));
     };
-    expect([await measureMib(false), await measureMib(true)]).toEqual([18, 16]);
+    expect([await measureMib(false), await measureMib(true)]).toEqual([
+      [18, 0],
+      [16, 2],
+    ]);
   });
 
   it('returns events even if the commit fails', async () => {

@@ -30,6 +30,8 @@ export interface LogSelection {
   readonly keys?: readonly Iterable<string>[];
   /** Makes the reading throw its reason. */
   readonly signal?: AbortSignal | undefined;
+  /** Called for each selected block that is corrupt, or was deleted during the reading. */
+  readonly onSkipped?: () => void;
 }
 
 /** The space that the blocks of a log take. */
@@ -56,6 +58,9 @@ const MIN_KEPT_BYTES = 16 * MIB;
 export class EventLog {
   /** Whether this notifier has appended events since the last `maintain`. */
   hasGrown = false;
+
+  /** How much this notifier has deleted because the storage was short of space. */
+  givenUpBytes = 0;
 
   constructor(
     readonly name: LogTableName,
@@ -86,12 +91,12 @@ export class EventLog {
       if (oldest.keptAtMs < (fromMs ?? -Infinity)) return;
       range = { ...range, before: oldest.id };
     }
-    for await (const ids of readAhead(this.findBlocks(range, selection))) yield* this.openBlocks(ids, range, signal);
+    for await (const ids of readAhead(this.findBlocks(range, selection))) yield* this.openBlocks(ids, range, selection);
   }
 
   /** Yields pages of batches in the order in which they were stored, up to about the newest one at the call. */
   async *batchesOldestFirst(
-    selection: Pick<LogSelection, 'after' | 'fromMs' | 'signal'> = {},
+    selection: Pick<LogSelection, 'after' | 'fromMs' | 'signal' | 'onSkipped'> = {},
   ): AsyncGenerator<readonly TimelineBatch[]> {
     const { fromMs, signal } = selection;
     const [newest] = await this.store.readBatches(NEWEST_FIRST, 1);
@@ -110,7 +115,7 @@ export class EventLog {
         yield* this.openBlocks(
           wanted.map(({ id }) => id),
           range,
-          signal,
+          selection,
         );
       after = last.id;
     }
@@ -130,6 +135,14 @@ export class EventLog {
     return start !== null && (await this.store.isOwnId(id)) && compareIds(start.id, id) <= 0;
   }
 
+  /** Returns a batch, or null if the log doesn't have it. */
+  async findBatch(id: string): Promise<TimelineBatch | null> {
+    for await (const [batch] of this.batches({ upTo: id })) {
+      if (batch !== undefined) return batch.id === id ? batch : null;
+    }
+    return null;
+  }
+
   async readUsage(nowMs: number): Promise<LogUsage> {
     const { retentionMs } = this.limits;
     const { oldest, bytes, maxBytes } = await this.measure();
@@ -143,13 +156,13 @@ export class EventLog {
   async maintain(nowMs: number): Promise<boolean> {
     this.hasGrown = false;
     const keepFromMs = nowMs - this.limits.retentionMs;
-    // Trimming comes first, because sealing fails on a full disk or Redis.
+    // Trimming comes first, because sealing fails on a full disk.
     const hasTrimmed = await this.trimBlocks(keepFromMs);
     return (await this.sealOldest(keepFromMs)) || hasTrimmed;
   }
 
   private async trimBlocks(keepFromMs: number): Promise<boolean> {
-    const { oldest, bytes, maxBytes } = await this.measure();
+    const { oldest, bytes, maxBytes, isShort } = await this.measure();
     if (oldest === null) return false;
     const keepFromBytes = oldest.startBytes + bytes - maxBytes;
     const isOver = (index: BlockIndex | null): boolean =>
@@ -157,8 +170,11 @@ export class EventLog {
     if (!isOver(oldest)) return false;
     const blocks = await this.store.blocks.list(OLDEST_FIRST, INDEXES_PER_READ);
     const last = blocks.findLast((block) => isOver(this.readIndex(block)));
-    if (last !== undefined) await this.store.blocks.deleteBefore(getNextId(last.id));
-    return last !== undefined;
+    if (last === undefined) return false;
+    await this.store.blocks.deleteBefore(getNextId(last.id));
+    const { toMs, endBytes } = decodeIndex(last);
+    if (isShort && toMs >= keepFromMs) this.givenUpBytes += endBytes - oldest.startBytes;
+    return true;
   }
 
   private async sealOldest(keepFromMs: number): Promise<boolean> {
@@ -177,14 +193,15 @@ export class EventLog {
     return blocks.length > 0 && this.store.seal(batches[0]!.id, blocks);
   }
 
-  private async measure(): Promise<{ oldest: BlockIndex | null; bytes: number; maxBytes: number }> {
+  private async measure(): Promise<{ oldest: BlockIndex | null; bytes: number; maxBytes: number; isShort: boolean }> {
     // The blocks are read before the room. Otherwise, two notifiers could each free the same shortage.
     const oldest = await this.findFirstIndex(OLDEST_FIRST);
     const newest = oldest && (await this.findFirstIndex(NEWEST_FIRST));
     const bytes = oldest && newest ? newest.endBytes - oldest.startBytes : 0;
     const { defaultMaxBytes, spareBytes } = await this.store.readRoom();
     const availableBytes = this.limits.givesWay ? Math.max(MIN_KEPT_BYTES, bytes + spareBytes) : Infinity;
-    return { oldest, bytes, maxBytes: Math.min(this.limits.maxBytes ?? defaultMaxBytes, availableBytes) };
+    const limitBytes = this.limits.maxBytes ?? defaultMaxBytes;
+    return { oldest, bytes, maxBytes: Math.min(limitBytes, availableBytes), isShort: availableBytes < limitBytes };
   }
 
   /** Yields lists of the IDs of the blocks that may have selected events, newest first. */
@@ -215,7 +232,7 @@ export class EventLog {
   private async *openBlocks(
     ids: readonly string[],
     { after, before, isNewestFirst }: IdRange,
-    signal?: AbortSignal,
+    { signal, onSkipped }: LogSelection,
   ): AsyncGenerator<TimelineBatch[]> {
     const isInRange = ({ id }: TimelineBatch): boolean =>
       (after === null || compareIds(id, after) > 0) && (before === null || compareIds(id, before) < 0);
@@ -226,6 +243,7 @@ export class EventLog {
         const data = contents[at];
         const batches = data && this.unreadable.read(`${this.name}-blocks`, id, () => unpackBlock(id, data));
         if (batches) yield (isNewestFirst ? batches.reverse() : batches).filter(isInRange);
+        else onSkipped?.();
         await pause();
       }
     }

@@ -5,7 +5,14 @@ import { Redis } from 'ioredis';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { RedisTimeline } from './redis-timeline.store';
 import { getNominalEntries, MIB } from './timeline-store';
-import { CONTRACT_LIMITS, describeTimelineStore } from './timeline-store.contract';
+import {
+  aLog,
+  appendNumbered,
+  CONTRACT_LIMITS,
+  describeTimelineStore,
+  listNumbers,
+  maintainFully,
+} from './timeline-store.contract';
 
 const redis = useRedis();
 
@@ -21,6 +28,21 @@ const open = (clock: FakeClock) =>
     clock,
     limits: CONTRACT_LIMITS,
   });
+
+async function openOnOwnServer() {
+  const server = await RedisServer.start();
+  const client = new Redis(server.port, '127.0.0.1');
+  onTestFinished(async () => {
+    client.disconnect();
+    await server.stop();
+  });
+  const options = { redis: client, keys: redis.keys, clock: new FakeClock(), limits: CONTRACT_LIMITS };
+  return {
+    client,
+    timeline: new RedisTimeline({ ...options, name: 'timeline' }),
+    audit: new RedisTimeline({ ...options, name: 'audit' }),
+  };
+}
 
 const stateHashes = () => [redis.keys.timelineStates('a'), redis.keys.timelineStates('b')];
 
@@ -45,20 +67,24 @@ describe('RedisTimeline', () => {
     expect(lengths).toEqual([MAX_STATES + 1, MAX_STATES + 1]);
   });
 
+  it('seals on a full Redis', async () => {
+    const { client, timeline } = await openOnOwnServer();
+    await appendNumbered(timeline, 4);
+    await client.config('SET', 'maxmemory', '100kb');
+    await maintainFully(aLog(timeline), 0);
+    expect(await client.xlen(redis.keys.timeline())).toBe(1);
+    expect(await listNumbers(aLog(timeline).batches())).toEqual([3, 2, 1, 0]);
+  });
+
+  it.each(['timeline', 'audit'] as const)('is not short of room because of unsealed %s batches', async (name) => {
+    const { client, ...logs } = await openOnOwnServer();
+    for (let count = 0; count < 100; count++) await logs[name].append([{ ...event, message: 'x'.repeat(110_000) }]);
+    await client.config('SET', 'maxmemory', '12mb');
+    expect((await logs.timeline.readRoom()).spareBytes).toBeGreaterThan(0);
+  });
+
   it('takes its room from maxmemory, if Redis has one and allows INFO', async () => {
-    const server = await RedisServer.start();
-    const client = new Redis(server.port, '127.0.0.1');
-    onTestFinished(async () => {
-      client.disconnect();
-      await server.stop();
-    });
-    const timeline = new RedisTimeline({
-      redis: client,
-      keys: redis.keys,
-      name: 'timeline',
-      clock: new FakeClock(),
-      limits: CONTRACT_LIMITS,
-    });
+    const { client, timeline } = await openOnOwnServer();
     const readRoom = (maxmemory: string) =>
       client.config('SET', 'maxmemory', maxmemory).then(() => timeline.readRoom());
     const unknown = { defaultMaxBytes: 100 * MIB, spareBytes: Infinity };

@@ -11,7 +11,7 @@ import type { RedisKeys } from '@tocsin/state/redis/redis-keys';
 import { parseInfo } from '@tocsin/state/redis/redis-server';
 import appendTimelineLua from './commands/appendTimeline-3.lua';
 import readBatchesLua from './commands/readBatches-1.lua';
-import readMemoryLua from './commands/readMemory-1.lua';
+import readMemoryLua from './commands/readMemory-2.lua';
 import sealBatchesLua from './commands/sealBatches-3.lua';
 import type { TimelineEvent } from './timeline-event';
 import {
@@ -32,7 +32,7 @@ import {
 
 const appendTimeline = createLuaCommand('appendTimeline-3', appendTimelineLua);
 const readBatches = createLuaCommand('readBatches-1', readBatchesLua);
-const readMemory = createLuaCommand('readMemory-1', readMemoryLua);
+const readMemory = createLuaCommand('readMemory-2', readMemoryLua);
 const sealBatches = createLuaCommand('sealBatches-3', sealBatchesLua);
 
 /** With a lower `maxmemory`, the timeline's default size shrinks in proportion. */
@@ -121,9 +121,9 @@ export class RedisTimeline implements TimelineStore {
   async seal(firstId: string, blocks: readonly StoredBlock[]): Promise<boolean> {
     const keys = [this.streamKey, this.blocks.dataKey, this.blocks.indexKey];
     const values = blocks.flatMap(({ id, index, data }) => [id, Buffer.from(index), Buffer.from(data)]);
-    return (
-      (await runLua(this.options.redis, sealBatches, keys, [firstId, getNextId(blocks.at(-1)!.id), ...values])) === 1
-    );
+    const args = [firstId, getNextId(blocks.at(-1)!.id), ...values];
+    // A notifier that starts on a full Redis can't join the cluster until this has made room.
+    return (await runLuaWithoutPrecondition(this.options.redis, sealBatches, keys, args)) === 1;
   }
 
   async isOwnId(id: string): Promise<boolean> {
@@ -131,16 +131,18 @@ export class RedisTimeline implements TimelineStore {
   }
 
   async readRoom(): Promise<StorageRoom> {
-    const info = parseInfo(
-      String(await runLuaWithoutPrecondition(this.options.redis, readMemory, [this.streamKey], [])),
-    );
+    const { redis, keys } = this.options;
+    const reply = await runLuaWithoutPrecondition(redis, readMemory, [keys.timeline(), keys.audit()], []);
+    const [infoText, unsealedEntries] = reply as [string, number];
+    const info = parseInfo(infoText);
     const maxBytes = Number(info.get('maxmemory') ?? 0);
     if (maxBytes === 0) return UNKNOWN_ROOM;
     // Redis doesn't count the buffers of its replicas and its append-only file toward `maxmemory`.
     const usedBytes = Number(info.get('used_memory') ?? 0) - Number(info.get('mem_not_counted_for_evict') ?? 0);
     return {
       defaultMaxBytes: Math.floor(DEFAULT_MAX_BYTES * Math.min(1, maxBytes / FULL_SIZE_MEMORY_BYTES)),
-      spareBytes: Math.floor(MAX_MEMORY_SHARE * maxBytes) - usedBytes,
+      // Sealing is about to free most of what the batches take, so no block has to go for them.
+      spareBytes: Math.floor(MAX_MEMORY_SHARE * maxBytes) - usedBytes + unsealedEntries * ENTRY_LENGTH,
     };
   }
 }

@@ -4,6 +4,7 @@ import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { hasPassed } from '@tocsin/common/time/set-back';
+import { HOUR_MS } from '@tocsin/common/time/units';
 import { StateConnection } from '../connection/state-connection';
 import { EventLog } from './event-log.store';
 import { TimelineMetrics } from './timeline.service';
@@ -21,6 +22,7 @@ const STEPS_PER_LOG_LINE = 20;
 export class SealingService {
   private readonly rounds: PeriodicTask;
   private maintainedAtMs = -Infinity;
+  private warned = { atMs: -Infinity, givenUpBytes: 0 };
 
   constructor(
     private readonly events: EventLog,
@@ -58,7 +60,21 @@ export class SealingService {
     } catch (error) {
       // A Redis outage is logged elsewhere. The rounds go on, because trimming can end one that a full Redis caused.
       if (!this.rounds.isStopped && this.connection.status()?.isAvailable !== false) throw error;
+    } finally {
+      this.warnOfShortage();
     }
+  }
+
+  /** Warns at most once an hour, because a lasting shortage costs an old block for each new one. */
+  private warnOfShortage(): void {
+    const { givenUpBytes } = this.events;
+    const atMs = this.clock.nowMs();
+    if (givenUpBytes === this.warned.givenUpBytes || !hasPassed(HOUR_MS, this.warned.atMs, atMs)) return;
+    this.log.warn(
+      'Deleted the oldest timeline events, because Redis or the disk is almost full; add space to keep more',
+      { deletedBytes: givenUpBytes - this.warned.givenUpBytes },
+    );
+    this.warned = { atMs, givenUpBytes };
   }
 
   private async catchUp(): Promise<void> {

@@ -51,6 +51,23 @@ export function parseCursor(text: string): TimelineCursor | null {
   return isBatchId(batch) ? { batch, line: Number(line) } : null;
 }
 
+/** A follower's last batch. Its time tells it from one that got the same ID after a crash or a restore. */
+export interface FeedPosition {
+  readonly id: string;
+  readonly keptAtMs: number | null;
+}
+
+/** Formats a position as `<batch ID>@<epoch ms>`, or as the ID alone. */
+export function formatFeedPosition({ id, keptAtMs }: FeedPosition): string {
+  return keptAtMs === null ? id : `${id}@${keptAtMs}`;
+}
+
+/** Parses the result of `formatFeedPosition`. Returns null if the text is malformed. */
+export function parseFeedPosition(text: string): FeedPosition | null {
+  const [, id = '', time] = /^([^@]*)(?:@(\d{1,15}))?$/.exec(text) ?? [];
+  return isBatchId(id) ? { id, keptAtMs: time === undefined ? null : Number(time) } : null;
+}
+
 /** Returns whether a text has the form of a batch ID: a row number on disk, or a Redis stream ID. */
 export function isBatchId(text: string): boolean {
   return /^\d{1,20}(-\d{1,20})?$/.test(text);

@@ -6,6 +6,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { DiskTimeline } from './disk-timeline.store';
 import type { TimelineEvent } from './timeline-event';
 import { ANY_EVENT, TimelineQueriesService } from './timeline-queries.service';
+import { parseFeedPosition } from './timeline-query';
 import { aLog, CONTRACT_LIMITS, maintainFully } from './timeline-store.contract';
 import { TimelineSummariesService } from './timeline-summaries.service';
 
@@ -63,7 +64,7 @@ async function openWith(...events: TimelineEvent[]) {
   const queries = new TimelineQueriesService(log, { flush: async () => {} } as never, alertStore);
   const read = vi.spyOn(store.blocks, 'read');
   const countOpened = () => read.mock.calls.flat(2).length;
-  return { log, queries, summaries: new TimelineSummariesService(queries, log, alertStore), countOpened };
+  return { log, queries, summaries: new TimelineSummariesService(queries, log, alertStore), countOpened, read };
 }
 
 const PERIOD = {
@@ -108,6 +109,14 @@ describe('the history of a past period', () => {
     const suppressed = { ...at(15, 'A'), kind: 'verdict', detail: { suppressedBy: ['silence'] } } as const;
     const { summaries } = await openWith(...fires('A', 1, 30), suppressed, notifies('A', 25));
     expect((await summaries.history(PERIOD, NOW_MS)).rows).toMatchObject([{ outcome: 'resolved by itself' }]);
+  });
+
+  it('does not hold up the history of the last day', async () => {
+    const { summaries, read, countOpened } = await openWith(...fires('A', 11, 12), ...fires('B', 97, 98));
+    read.mockReturnValueOnce(new Promise(() => {}));
+    void summaries.history(PERIOD, NOW_MS);
+    await expect.poll(countOpened).toBeGreaterThan(0);
+    expect((await summaries.history({ ...PERIOD, fromMs: 75 * HOUR_MS, toMs: null }, NOW_MS)).rows).toHaveLength(1);
   });
 
   it('says where the timeline begins', async () => {
@@ -172,5 +181,29 @@ describe('a search of sealed events', () => {
       isLastFiringOnly: true,
     });
     expect(events.map(({ event }) => event.atMs / HOUR_MS)).toEqual([4, 3]);
+  });
+});
+
+describe('the feed', () => {
+  const openAt = (...hours: number[]) => openWith(...hours.map((hour) => notifies('A', hour)));
+  const follow = async ({ queries }: { queries: TimelineQueriesService }, after: string | null = null) => {
+    const query = { ...ANY_EVENT, matchers: [], after: parseFeedPosition(after ?? '') };
+    const { events, ...page } = await queries.follow(query, new AbortController().signal);
+    return { ...page, hours: events.map(({ event }) => event.atMs / HOUR_MS) };
+  };
+
+  it.each([
+    ['its batch was sealed', [1, 2, 3, 4], false],
+    ['a crash has given its ID to another batch', [1, 3, 4], true],
+    ['a restore has emptied the timeline', [3, 4], true],
+  ])('continues at a position after %s', async (_, hours, hasGap) => {
+    const { latest } = await follow(await openAt(1, 2));
+    expect(await follow(await openAt(...hours), latest)).toMatchObject({ hours: [3, 4], hasGap });
+  });
+
+  it('reports a corrupt block as a gap', async () => {
+    const opened = await openAt(1, 2);
+    opened.read.mockResolvedValueOnce([new Uint8Array(9)]);
+    expect(await follow(opened)).toMatchObject({ hours: [2], hasGap: true });
   });
 });

@@ -17,10 +17,15 @@ import { STOP, TimelineQueriesService } from './timeline-queries.service';
 /** A history that needs more memory covers only the end of its period. */
 const MAX_HISTORY_BYTES = readHeapLimitBytes() / 5;
 
+/** A day, with a margin for the client's clock. */
+const RECENT_MS = 25 * HOUR_MS;
+
 /** Sums up periods of the timeline. Each summary takes memory, so only one of each kind is made at a time. */
 @Injectable()
 export class TimelineSummariesService {
   private readonly historyTurns = pLimit(1);
+  /** The screens that show the last day don't wait for a search of the past. */
+  private readonly recentHistoryTurns = pLimit(1);
   private readonly surroundingsTurns = pLimit(1);
   private readonly countTurns = pLimit(1);
   /** The counts up to the batch `latest`. `beginsAtMs` is when the timeline began, if that was within their period. */
@@ -34,7 +39,9 @@ export class TimelineSummariesService {
 
   /** Returns the rows of the web UI's History screen. */
   history(query: HistoryQuery, nowMs: number, signal?: AbortSignal): Promise<History> {
-    return this.historyTurns(async () => {
+    const isRecent = (query.fromMs ?? -Infinity) >= nowMs - RECENT_MS;
+    const takeTurn = isRecent ? this.recentHistoryTurns : this.historyTurns;
+    return takeTurn(async () => {
       const { fingerprint, fromMs, toMs } = query;
       signal?.throwIfAborted();
       // The alerts come first, so that one that ends in the meantime is in the timeline.

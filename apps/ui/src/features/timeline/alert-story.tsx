@@ -19,7 +19,7 @@ import { formatDay } from '../../time/days';
 import { formatClockTime, formatShortDuration, formatUtcTime, toIsoTime } from '../../time/format-time';
 import { useNow } from '../../time/times';
 import classes from './alert-story.module.css';
-import { Timeline } from './timeline';
+import { NoEvents, Timeline } from './timeline';
 import { useStoryEvents } from './use-timeline';
 
 const MARKS: Readonly<Record<Exclude<StoryKind, 'person'>, readonly [Tone, ReactNode]>> = {
@@ -52,7 +52,7 @@ export default function AlertStory({ fingerprint, startsAtMs, upcoming, hasFigur
   const [page] = query.data?.pages ?? [];
   if (page === undefined) return <NotLoaded query={query} />;
   const count = page.events.length;
-  if (count === 0) return <p className="dimmed">No events</p>;
+  if (count === 0) return <NoEvents className="dimmed" since={page.historyBeginsAt} />;
   const story = tellStory(page.events, (ms) => formatClockTime(ms, ms, zone));
   const past = backdateStart(story.entries, startsAtMs ?? Infinity);
   const isPartial = page.next !== null && !story.hasStart;

@@ -14,7 +14,7 @@ export function mergeNewerEvents(known: TimelinePage, newer: TimelinePage, limit
   const ids = new Set(newer.events.map(({ id }) => id));
   const events = [...newer.events, ...known.events.filter(({ id }) => !ids.has(id))];
   const { latest } = newer;
-  if (events.length <= limit + MAX_NEW) return { events, next: known.next, latest };
+  if (events.length <= limit + MAX_NEW) return { ...known, events, latest };
   return { events: events.slice(0, limit), next: events[limit - 1]?.id ?? null, latest };
 }
 

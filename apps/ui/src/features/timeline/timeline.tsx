@@ -16,7 +16,7 @@ export function Timeline({ query, limit }: { query: TimelineQuery; limit?: numbe
   const { data, hasNextPage, fetchNextPage, isFetchingNextPage } = found;
   if (data === undefined) return <NotLoaded query={found} />;
   const events = sortByEventTime(data.pages.flatMap((page) => page.events));
-  if (events.length === 0) return <p className={classes.empty}>No events</p>;
+  if (events.length === 0) return <NoEvents className={classes.empty} since={data.pages.at(-1)?.historyBeginsAt} />;
   return (
     <>
       <ol className={classes.events}>
@@ -42,6 +42,16 @@ export function Timeline({ query, limit }: { query: TimelineQuery; limit?: numbe
         </Button>
       )}
     </>
+  );
+}
+
+/** Says that a search found nothing, and where the timeline begins. */
+export function NoEvents({ since, className }: { since: string | undefined; className: string | undefined }) {
+  if (since === undefined) return <p className={className}>No events</p>;
+  return (
+    <p className={className}>
+      No events since <ClockTime at={since} />, when the history begins
+    </p>
   );
 }
 
