@@ -82,9 +82,11 @@ function openFile(file: string): DatabaseSync {
 function replaceCorruptFile(file: string): void {
   const copy = `${file}.new`;
   for (const suffix of ['', '-journal']) rmSync(copy + suffix, { force: true });
-  const source = new (sqlite().DatabaseSync)(file);
+  const source = new (sqlite().DatabaseSync)(file, { defensive: false });
   let target: DatabaseSync | undefined;
   try {
+    // Without this, SQLite reads nothing of a file whose end is missing.
+    source.exec('PRAGMA writable_schema = ON');
     target = openFile(copy);
     copyReadableBlocks(source, target);
   } catch (error) {

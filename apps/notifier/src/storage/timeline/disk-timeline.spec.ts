@@ -79,6 +79,17 @@ describe('DiskTimeline', () => {
     expect(numbers).toHaveLength(241 - 3 * onSkipped.mock.calls.length);
   });
 
+  it('keeps the older blocks of a truncated file', async () => {
+    const { a, reopen } = await openOnDisk();
+    await appendNumbered(a, 241);
+    await maintainFully(aLog(a), 0);
+    const reopened = await reopen((path) => {
+      const file = join(path, 'history.sqlite');
+      writeFileSync(file, readFileSync(file).subarray(0, -4_096));
+    });
+    expect(await listNumbers(aLog(reopened).batches())).toEqual(expect.arrayContaining([0, 120, 240]));
+  });
+
   it('keeps the rows of a state that was replaced without its blocks', async () => {
     const store = new MemoryStore();
     const clock = new FakeClock();
