@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { realisticAlert } from '../../support/alerts';
 import { Started } from '../../support/started';
 import { startNotifier } from '../../support/tocsin';
@@ -11,6 +12,12 @@ import { type WorkByName } from './work';
 const ALERTS = 20 * BATCH;
 const GROUPS = 2 * BATCH;
 const HOUR_MS = 3_600_000;
+
+/**
+ * The timeline is sealed every five seconds. Waiting this long counts that work for the step that caused it. Polling
+ * would add work of its own.
+ */
+const SEALING_MS = 8_000;
 
 /** Alerts with the label `notify` get a group each and are notified immediately. The others are never due. */
 const buildConfig = (sinkUrl: string) => `
@@ -35,14 +42,17 @@ export async function countNotifierWork(): Promise<WorkByName> {
 
     // This loads and compiles the code, which is not counted.
     await notifyGroups(sender, sink, ALERTS, BATCH);
+    await sleep(SEALING_MS);
     await takeWork(notifier.process);
 
     await notifyGroups(sender, sink, ALERTS + BATCH, GROUPS);
+    await sleep(SEALING_MS);
     const flush = await takeWork(notifier.process, GROUPS);
 
     const startsAtMs = Date.now();
     const batches = buildBatches({ count: ALERTS, batch: BATCH, startsAtMs, endsAtMs: startsAtMs + HOUR_MS });
     await sender.post(batches);
+    await sleep(SEALING_MS);
     const firstSend = await takeWork(notifier.process, ALERTS);
 
     setEndsAt(batches, startsAtMs + 2 * HOUR_MS);
