@@ -80,6 +80,8 @@ export type Rendered = Result<
 export interface RenderFailure extends Failure {
   /** The error for the log, if the mistake is in Tocsin rather than in the template. */
   readonly bug?: unknown;
+  /** Set if a Handlebars template has exceeded a limit, so that a shorter message may work. */
+  readonly isOverLimit?: true;
 }
 
 /** Returns the failure for a caught error. `reason` is what the user sees. */

@@ -72,8 +72,10 @@ export default function ConditionGraph({ rule, alert, firing, confirmSource }: C
   const zoom = (start: number, end: number): void =>
     navigate(['query'], queryParams(condition.measured, Math.round(end - start), Math.round(end)));
   const hasData = data !== undefined && data.series.length > 0;
-  // A single series needs no legend, because the alert panel already shows its labels. Show its last value instead.
-  const [seconds = 0, value] = (alert !== null && data?.series.length === 1 && data.series[0]?.values?.at(-1)) || [];
+  // The alert's own series needs no legend, because the panel already shows its labels. Show its last value instead.
+  // A series with any other label value keeps its legend, because it may belong to another alert.
+  const own = alert !== null && data?.series.length === 1 ? findAlertSeries(data.series, alert, {}) : null;
+  const [seconds = 0, value] = own?.values?.at(-1) ?? [];
   const isOld =
     value !== undefined && hasData && (isOver || seconds * 1_000 < data.range.endMs - 2 * data.range.stepMs);
   const rangeSeconds = (range.endMs - range.startMs) / 1_000;

@@ -2,7 +2,7 @@ import type { ValueMap } from '@tocsin/go/maps';
 import Handlebars from 'handlebars';
 import { type Helper, OPTIONS } from './hbs-helpers';
 import { findTestedNames, isMisspelled, suggestName } from './hbs-names';
-import { hasName, HbsHtml, isEmpty, MAX_LENGTH, toText } from './hbs-values';
+import { HbsLimitError, hasName, HbsHtml, isEmpty, MAX_LENGTH, toText } from './hbs-values';
 
 /** An error in a Handlebars template. Its message starts with the position. */
 class HbsTemplateError extends Error {
@@ -87,17 +87,17 @@ class HbsBudget {
 
   /** Counts an iteration of a loop or a call of a partial. */
   countIteration(): void {
-    if (++this.iterations > MAX_ITERATIONS) throw new Error(`exceeded ${MAX_ITERATIONS} iterations of each`);
+    if (++this.iterations > MAX_ITERATIONS) throw new HbsLimitError(`exceeded ${MAX_ITERATIONS} iterations of each`);
   }
 
   countCall(): void {
-    if (++this.calls > MAX_CALLS) throw new Error(`exceeded ${MAX_CALLS} calls of helpers`);
+    if (++this.calls > MAX_CALLS) throw new HbsLimitError(`exceeded ${MAX_CALLS} calls of helpers`);
   }
 
   /** Charges characters to the budget. Where possible, call it before building the string. */
   countCharacters(characters: number): void {
     this.processed += characters;
-    if (this.processed > MAX_PROCESSED) throw new Error(`exceeded ${MAX_LENGTH} characters`);
+    if (this.processed > MAX_PROCESSED) throw new HbsLimitError(`exceeded ${MAX_LENGTH} characters`);
   }
 }
 

@@ -33,7 +33,7 @@ export function renderWithMessage(
   do {
     result = render(input.data);
     // Going on without the trend would hide a mistake in the part of the template that shows it.
-    if (!result.ok && input.hasTrend && !result.error.includes('exceeded')) break;
+    if (!result.ok && input.hasTrend && !result.isOverLimit) break;
     if (!input.hasReadSections && !input.hasTrend) break;
     if (result.ok && input.hasReadSections)
       result = { ok: true, text: result.text.trim().replaceAll('\n', markup?.lineBreak ?? '\n') };

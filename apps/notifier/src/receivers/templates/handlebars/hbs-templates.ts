@@ -1,4 +1,5 @@
 import { memoize } from '@tocsin/common/collections';
+import { listCauses } from '@tocsin/common/log/stack';
 import { toFailure } from '@tocsin/go/failure';
 import Handlebars from 'handlebars';
 import { toNotificationFacts } from '../examples';
@@ -29,7 +30,7 @@ import {
 import { createMarkupHelpers, HELPERS } from './hbs-helpers';
 import { LAYOUTS } from './hbs-layouts';
 import { renderWithMessage } from './hbs-message';
-import { MAX_LENGTH } from './hbs-values';
+import { HbsLimitError, MAX_LENGTH } from './hbs-values';
 
 /** The size of the compiled template cache. It needs a bound because templated URLs in files can change at any time. */
 const MAX_COMPILED = 5_000;
@@ -152,9 +153,11 @@ export class HbsTemplates implements Templates {
     try {
       const text = run(data);
       if (text.length <= MAX_LENGTH) return { ok: true, text };
-      return toFailure(`handlebars: exceeded ${MAX_LENGTH} characters`);
+      return { ok: false, error: `handlebars: exceeded ${MAX_LENGTH} characters`, isOverLimit: true };
     } catch (error) {
       const reason = hbsErrorText(error, '', source, HELPER_NAMES);
+      const isOverLimit = listCauses(error).some((cause) => cause instanceof HbsLimitError);
+      if (isOverLimit) return { ok: false, error: reason, isOverLimit };
       // A template that calls itself overflows the stack, which isn't a bug in Tocsin.
       return error instanceof RangeError ? toFailure(reason) : toRenderFailure(reason, error);
     }

@@ -15,7 +15,7 @@ export function toLimitedJson(value: unknown): string {
   let length = 0;
   return JSON.stringify(value ?? null, function (this: unknown, name, member: unknown) {
     length += (Array.isArray(this) ? 1 : name.length) + (typeof member === 'string' ? member.length : 0);
-    if (length > MAX_LENGTH) throw new Error(`exceeded ${MAX_LENGTH} characters`);
+    if (length > MAX_LENGTH) throw new HbsLimitError(`exceeded ${MAX_LENGTH} characters`);
     return member;
   });
 }
@@ -111,3 +111,6 @@ export function listPairs(labels: object): Pair[] {
     .map(([name, value]) => ({ name, value: value as unknown }))
     .sort((a, b) => rank(a.name) - rank(b.name) || compareBytes(a.name, b.name));
 }
+
+/** The error for a template that has exceeded a limit on its work or output. */
+export class HbsLimitError extends Error {}
