@@ -19,6 +19,9 @@ function filesIn(folder: string, isWanted: (name: string) => boolean): string[] 
     .map((name) => readFileSync(join(root, folder, name), 'utf8'));
 }
 
+/** Tocsin can do without these. A Lua command must use `pcall` for them, which returns the error. */
+const OPTIONAL = ['info', 'config'];
+
 const sources = ['apps', 'libs'];
 const scripts = [
   ...sources.flatMap((folder) => filesIn(folder, (name) => name.endsWith('.lua'))),
@@ -26,12 +29,12 @@ const scripts = [
 ];
 const inScripts = new Set(
   scripts.flatMap((text) =>
-    [...text.matchAll(/\b(?:rcall|redis\.p?call)\(\s*['"](\w+)['"]/g)].map(([, name = '']) => name.toLowerCase()),
+    [...text.matchAll(/\b(rcall|redis\.p?call)\(\s*['"](\w+)['"]/g)].flatMap(([, call, name = '']) =>
+      call === 'redis.pcall' && OPTIONAL.includes(name.toLowerCase()) ? [] : [name.toLowerCase()],
+    ),
   ),
 );
 
-/** Tocsin can do without these. */
-const OPTIONAL = ['info', 'config'];
 const code = sources
   .flatMap((folder) => filesIn(folder, (name) => name.endsWith('.ts') && !/spec|testing/.test(name)))
   .join('\n');
