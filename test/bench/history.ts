@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { loadavg } from 'node:os';
 import type { Report } from '@tocsin/api/report';
 import type { History, TimelinePage } from '@tocsin/api/timeline';
+import { MIB } from '@tocsin/common/byte-units';
 import { nullLog } from '@tocsin/common/log/log';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { machineClock } from '@tocsin/common/time/clock';
@@ -9,7 +10,6 @@ import { DAY_MS } from '@tocsin/common/time/units';
 import { toAuditEvent } from '@tocsin/notifier/admin/audit/audit-entry';
 import { openAuditStore } from '@tocsin/notifier/admin/audit/audit.store';
 import { openEventLog } from '@tocsin/notifier/storage/timeline/open-event-log.store';
-import { MIB } from '@tocsin/notifier/storage/timeline/timeline-store';
 import { openBackend } from '@tocsin/state/instance/backend';
 import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
 import { getHeapMib } from '../support/heap-share';
@@ -28,6 +28,10 @@ import { SinkProcess } from './sink-process';
 const RETENTION_MS = 35 * DAY_MS;
 const BATCHES_PER_WRITE = 1_500;
 const READERS = 30;
+const AUDIT_ENTRIES = 500_000;
+
+/** A start with history may take this many times the time and heap of one without, because both vary between runs. */
+const START_TOLERANCE = 1.25;
 
 /** Records the values of one case, and its goals. */
 type AddResult = (name: string, values: Values, goals?: Values) => void;
@@ -59,6 +63,7 @@ async function measureStorage(
 ): Promise<void> {
   const sink = await started.add(SinkProcess.start());
   const redis = hasRedis ? await started.add(startOwnRedis(['--appendonly', 'no', '--maxmemory', '1gb'])) : null;
+  let startGoals: Values | undefined;
   const start = async (name: string, directory: TempDirectory, endpoint: RedisEndpoint | null): Promise<Tocsin> => {
     const startMs = performance.now();
     const notifier = await started.add(
@@ -69,11 +74,9 @@ async function measureStorage(
     );
     const times = { ms: performance.now() - startMs, 'CPU ms': 1_000 * notifier.process.cpuSeconds() };
     const metrics = await (await fetch(`${notifier.url}/metrics`)).text();
-    add(name, {
-      ...times,
-      'heap MiB': Number(/^nodejs_heap_size_used_bytes (\S+)/m.exec(metrics)?.[1]) / MIB,
-      'RSS MiB': notifier.process.memory().rssBytes / MIB,
-    });
+    const heapMib = Number(/^nodejs_heap_size_used_bytes (\S+)/m.exec(metrics)?.[1]) / MIB;
+    add(name, { ...times, 'heap MiB': heapMib, 'RSS MiB': notifier.process.memory().rssBytes / MIB }, startGoals);
+    startGoals ??= { ms: START_TOLERANCE * times.ms, 'heap MiB': START_TOLERANCE * heapMib };
     return notifier;
   };
   const empty = await start('start without history', new TempDirectory(), redis && { ...redis, prefix: 'empty' });
@@ -82,7 +85,7 @@ async function measureStorage(
   const directory = await started.add(new TempDirectory());
   const company = new Company(Math.ceil(COMPANY_TEAMS * options.scale));
   const past = new CompanyPast(company, Date.now() - RETENTION_MS);
-  add('35 days', await fill(past, directory, redis));
+  add('35 days', await fill(past, directory, redis), { 'days missing': 0, 'audit entries missing': 0 });
   const notifier = await start('start with history', directory, redis);
   const sender = new Sender(notifier.url, options.connections);
   await started.add({ stop: () => sender.close() });
@@ -160,11 +163,14 @@ async function fill(past: CompanyPast, directory: TempDirectory, redis: RedisEnd
   await Promise.all(writes);
   const [usage, auditUsage] = await Promise.all([timeline.readUsage(Date.now()), audit.readUsage(Date.now())]);
   await backend.close();
+  const auditCapacity = (entries * auditUsage.maxBytes) / auditUsage.bytes;
   return {
     events,
     MiB: usage.bytes / MIB,
     'days that fit': usage.capacityMs / DAY_MS,
-    'audit entries that fit': (entries * auditUsage.maxBytes) / auditUsage.bytes,
+    'days missing': Math.ceil((RETENTION_MS - usage.capacityMs) / DAY_MS),
+    'audit entries that fit': auditCapacity,
+    'audit entries missing': Math.max(0, AUDIT_ENTRIES - auditCapacity),
   };
 }
 
@@ -178,6 +184,7 @@ async function measureQueries(notifier: Tocsin, team: string, fingerprint: strin
     const startMs = performance.now();
     const cpuSeconds = notifier.process.cpuSeconds();
     const found = count(await read<Body>(notifier, path));
+    if (found === 0) throw new Error(`GET ${path}: found nothing`);
     add(
       name,
       { ms: performance.now() - startMs, 'CPU ms': 1_000 * (notifier.process.cpuSeconds() - cpuSeconds), found },
@@ -244,5 +251,7 @@ function daysAgo(days: number): string {
 async function read<Body>({ url }: Tocsin, path: string): Promise<Body> {
   const response = await fetch(`${url}/api/tocsin/v1/${path}`);
   if (!response.ok) throw new Error(`GET ${path}: ${response.status} ${await response.text()}`);
-  return (await response.json()) as Body;
+  const body = (await response.json()) as Body & Partial<Pick<Report, 'shortenedBy'> & Pick<History, 'shortenedToMs'>>;
+  if (body.shortenedBy ?? body.shortenedToMs) throw new Error(`GET ${path}: covers only a part of its period`);
+  return body;
 }

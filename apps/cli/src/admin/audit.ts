@@ -16,7 +16,7 @@ export const audit: RunCommand = async (flags, _args, console) => {
   if (response.hasMore && oldest) console.err(`There are older entries. To see them, add --to=${oldest.at}\n`);
   const { historyBeginsAt } = response;
   if (historyBeginsAt !== undefined && (flags.isSet('from') || flags.isSet('to'))) {
-    console.err(`The audit log begins only at ${formatEventTime(historyBeginsAt)}.\n`);
+    console.err(`The audit log begins at ${formatEventTime(historyBeginsAt)}.\n`);
   }
   return 0;
 };

@@ -49,7 +49,7 @@ export async function followTimeline(
 
 /** Says where the timeline begins, if the request reached further back. */
 export function reportStart({ historyBeginsAt }: HistoryStart, console: Console): void {
-  if (historyBeginsAt !== undefined) console.err(`The timeline begins only at ${formatEventTime(historyBeginsAt)}.\n`);
+  if (historyBeginsAt !== undefined) console.err(`The timeline begins at ${formatEventTime(historyBeginsAt)}.\n`);
 }
 
 /** Retries for as long as the notifier or its storage is unavailable, or limits the request rate. */

@@ -58,7 +58,7 @@ function listSummary(
   return [
     `${period}: ${formatCount(total.escalations, 'escalation')}, ${sent}, ${total.atNight} at night`,
     ...(shortenedBy === 'timeline' ? [describeLateTimeline(from, isCutByRetention, format)] : []),
-    ...(shortenedBy === 'memory' ? [`The report begins only at ${formatTime(from, format)}. ${MEMORY_ADVICE}`] : []),
+    ...(shortenedBy === 'memory' ? [`The report begins at ${formatTime(from, format)}. ${MEMORY_ADVICE}`] : []),
     ...gaps.map((gap) => describeGap(gap, format)),
   ];
 }

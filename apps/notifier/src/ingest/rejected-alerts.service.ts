@@ -1,4 +1,5 @@
 import { Injectable } from '@nestjs/common';
+import { ENTRY_LENGTH } from '@tocsin/api/timeline';
 import { setNewest } from '@tocsin/common/collections';
 import { Log } from '@tocsin/common/log/log';
 import { Clock } from '@tocsin/common/time/clock';
@@ -18,7 +19,7 @@ import {
 } from '../storage/timeline/rejection';
 import { Timeline } from '../storage/timeline/timeline-event';
 import { TimelineOptions } from '../storage/timeline/timeline-options';
-import { countEntries, encodeEvent, getNominalEntries } from '../storage/timeline/timeline-store';
+import { countEntries, encodeEvent } from '../storage/timeline/timeline-store';
 
 /** The minimum time between two log lines for the same sender and reason. */
 const LOG_INTERVAL_MS = 10 * 60_000;
@@ -34,6 +35,9 @@ const EVENT_LIMIT: RateLimit = { burst: 10, perSecond: 1 / 60 };
 
 /** The fraction of the timeline's entries that rejections may use within `--timeline.retention`. */
 const TIMELINE_SHARE = 0.05;
+
+/** The limit on those entries, however large the timeline is. */
+const MAX_ENTRIES = 10_000;
 
 /** The maximum number of timeline entries that rejections may add in one burst. */
 const MAX_BURST_ENTRIES = 400;
@@ -84,7 +88,7 @@ export class RejectedAlertsService {
     private readonly clock: Clock,
     private readonly log: Log,
   ) {
-    const entries = getNominalEntries(timelineMaxBytes) * TIMELINE_SHARE;
+    const entries = Math.min(MAX_ENTRIES, ((timelineMaxBytes ?? Infinity) / ENTRY_LENGTH) * TIMELINE_SHARE);
     const burst = Math.min(entries, MAX_BURST_ENTRIES);
     this.timelineBudget = new Budget({ burst, perSecond: entries / (timelineRetentionMs / 1_000) });
   }

@@ -1,8 +1,8 @@
+import { MIB } from '@tocsin/common/byte-units';
 import type { Backend } from '@tocsin/state/instance/backend';
 import type { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
 import { EventLog } from '../../storage/timeline/event-log.store';
 import { openEventLog } from '../../storage/timeline/open-event-log.store';
-import { MIB } from '../../storage/timeline/timeline-store';
 
 /** The audit log's own instance of the timeline's store. */
 export abstract class AuditStore extends EventLog {}

@@ -20,7 +20,7 @@ import {
   type NotifiedAlert,
   type PendingNotification,
 } from '../../storage/notifications/notification-record';
-import { describeNotifyReason, formatAlertCounts } from '../../storage/timeline/alert-events';
+import { describeNotifyReason, formatAlertCounts, formatDeliveredMessage } from '../../storage/timeline/alert-events';
 import { Timeline } from '../../storage/timeline/timeline-event';
 import { FailedRequestsService } from '../failed-requests/failed-requests.service';
 import { filterAddedAlerts } from '../flush-steps/notify-of-changes';
@@ -70,14 +70,21 @@ export class DeliveryReportService {
     const wasFailing = this.attemptFailures.delete(integration.key);
     this.permanentFailures.delete(integration.key);
     this.log[wasFailing ? 'info' : 'debug']('Notify success', toLogFields(delivery, attempts));
-    const reason = describeNotifyReason(pending.reason, filterAddedAlerts(previous, firing), alerts);
-    const verb = integration.isShadow ? 'would have notified' : 'notified';
-    const message = `${verb} ${describeIntegration(integration.key)} (${reason}): ${formatAlertCounts(firing.length, resolved.length, noData.length)}`;
-    const sent = { ...delivery, pending: { ...pending, alerts } };
-    const detail = { attempts, ...(resolved.length > 0 && { resolved }), ...(noData.length > 0 && { noData }) };
+    const { reason } = pending;
+    const reasonText = describeNotifyReason(reason, filterAddedAlerts(previous, firing), alerts);
+    const detail = {
+      attempts,
+      ...(reasonText !== reason && { reasonText }),
+      ...(resolved.length > 0 && { resolved }),
+      ...(noData.length > 0 && { noData }),
+      ...(fallbackReason !== null && { fallbackReason }),
+    };
+    const { key, isShadow = false } = integration;
+    const counts = formatAlertCounts(firing.length, resolved.length, noData.length);
+    const message = formatDeliveredMessage(key, { ...detail, reason, isShadow }, counts);
+    this.record({ ...delivery, pending: { ...pending, alerts } }, nowMs, 'delivered', message, detail);
     if (fallbackReason === null) {
       this.templateErrors.delete(integration.key);
-      this.record(sent, nowMs, 'delivered', message, detail);
       return;
     }
     const isTemplateError = fallbackReason !== UNFINISHED_REASON;
@@ -88,10 +95,6 @@ export class DeliveryReportService {
         err: fallbackReason,
       });
     }
-    this.record(sent, nowMs, 'delivered', `${message}, fallback message sent: ${fallbackReason}`, {
-      ...detail,
-      fallbackReason,
-    });
   }
 
   /** Reports a failed request. `failsOver` says that another notifier is going to repeat it. */

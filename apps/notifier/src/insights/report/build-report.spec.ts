@@ -1,12 +1,18 @@
 import type { EndedAlert, ReceivedDetail } from '@tocsin/api/timeline';
+import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { runToCompletion } from '@tocsin/common/time/slices';
 import { fixedZone, UTC } from '@tocsin/go/time/zone';
 import type { Labels } from '@tocsin/labels/label-set';
 import { compileQueryMatchers } from '@tocsin/labels/matchers/matcher';
+import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { describe, expect, it, vi } from 'vitest';
+import { DiskTimeline } from '../../storage/timeline/disk-timeline.store';
 import type { PersonTest } from '../../storage/timeline/pages';
 import type { TimelineEvent } from '../../storage/timeline/timeline-event';
+import { TimelineQueriesService } from '../../storage/timeline/timeline-queries.service';
+import { aLog, CONTRACT_LIMITS } from '../../storage/timeline/timeline-store.contract';
 import { buildReport, type ReportQuery, type ReportSource } from './build-report';
+import { ReportService } from './report.service';
 import { aReportTimeline } from './testing/a-report-timeline';
 
 /** Noon. */
@@ -232,5 +238,49 @@ describe('the advice of a report', () => {
     const events = [...episode(0, 5), ...episode(8, 10), ...episode(16.5, 20)];
     expect(build(events).advice).toEqual([{ alertname: 'A', longerFor: [], keepFiringFor: '7m' }]);
     expect(build(events, {}, keeping).advice[0]?.keepFiringFor).toBe('8m');
+  });
+});
+
+describe('ReportService', () => {
+  async function serve(events: TimelineEvent[], heapLimitBytes = Infinity) {
+    const clock = new FakeClock(at(9_000));
+    const log = aLog(new DiskTimeline({ store: new MemoryStore(), name: 'timeline', clock, limits: CONTRACT_LIMITS }));
+    await log.append([anEvent(-9_000, 'config', [], {}), ...events.toSorted((a, b) => a.atMs - b.atMs)]);
+    const alertStore = { alerts: new Map() } as never;
+    const queries = new TimelineQueriesService(log, { flush: async () => {} } as never, alertStore);
+    const active = { config: { people: ['alice'], receivers: [] } } as never;
+    const evaluator = { get: async () => ({ kind: 'no evaluator' }) } as never;
+    const service = new ReportService(queries, alertStore, active, evaluator, { heapLimitBytes }, clock);
+    return (await service.build({ fromMs: at(0), toMs: at(5_000), zone: UTC, matchers: [] })).report;
+  }
+
+  it('reports the same as if it kept all events', async () => {
+    const events = [
+      [...episode(-60, 30), pages(10)],
+      [...episode(100, 110), silences(105, '{alertname="A"}')],
+      [...fires('B', 200, 210), ...episode(300, 305)],
+      [...episode(4_990, 5_100), acknowledges(5_010), ...episode(6_000, 6_010)],
+    ].flat();
+    const report = await serve(events);
+    expect(report.total.pages).toBe(4);
+    expect(report).toEqual(build(events));
+  });
+
+  it.each<[string, (minute: number) => TimelineEvent[]]>([
+    ['pages', (minute) => [...episode(minute, minute + 30), ...[5, 10, 15, 20].map((later) => pages(minute + later))]],
+    ['firings without a page', (minute) => fires('A', minute, minute + 5)],
+    ['silences', (minute) => [silences(minute, '{alertname=~"B.*"}')]],
+  ])('is right about the end of its period if there are too many %s', async (_, listEvents) => {
+    const events = [...Array.from({ length: 99 }, (__, n) => listEvents(50 * n)).flat(), ...episode(4_980, 4_990)];
+    const { shortenedBy, from, total } = await serve(events, 50_000);
+    expect(shortenedBy).toBe('memory');
+    expect(total.pages).toBeGreaterThan(0);
+    expect(total).toEqual(build(events, { fromMs: Date.parse(from) }).total);
+  });
+
+  it('begins a shortened report later than it has stopped reading', async () => {
+    const events = [...fires('A', 0, 5_000), ...Array.from({ length: 99 }, (_, n) => pages(50 * n))];
+    // The pages since minute 2,900 fit.
+    expect(Date.parse((await serve(events, 50_000)).from)).toBe(at(3_950));
   });
 });

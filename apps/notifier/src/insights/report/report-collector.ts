@@ -10,10 +10,11 @@ import { parseMatcherSets, type PastSilence } from '../backtest/recorded-silence
 import type { ReportQuery } from './build-report';
 import type { ReportTimeline } from './report-timeline';
 
-// The approximate memory that a report needs for each alert, page, and mention of an alert in a page.
+// The approximate memory that a report needs for each alert, page, mention of an alert in a page, and other event.
 const ALERT_BYTES = 1_600;
 const PAGE_BYTES = 400;
 const MENTION_BYTES = 60;
+const EVENT_BYTES = 500;
 
 /** A silence that would have to be tested against more alerts is kept without a test. */
 const MAX_TESTED_ALERTS = 64;
@@ -24,8 +25,8 @@ const NO_ANNOTATIONS: Labels = {};
 export class ReportCollector {
   /** The fingerprints of the alerts that have paged. */
   readonly paged = new Set<string>();
-  /** The estimated memory of the report. */
-  bytes = 0;
+  private alertEvents = 0;
+  private otherBytes = 0;
   private readonly later = new UntilFirstEnd();
   /** The labels of the paged alerts. The labels of its group stand in until an alert's own are found. */
   private readonly labelsByFingerprint = new Map<string, Labels>();
@@ -39,6 +40,11 @@ export class ReportCollector {
     private readonly selected: ReadonlySet<string> | undefined,
   ) {}
 
+  /** The estimated memory of the report. An alert's share covers its first few events. */
+  get bytes(): number {
+    return this.otherBytes + Math.max(ALERT_BYTES * this.paged.size, EVENT_BYTES * this.alertEvents);
+  }
+
   addDelivery(event: TimelineEvent): void {
     const page = this.timeline.readPage(event);
     if (page === null || page.atMs > this.query.toMs) return;
@@ -48,12 +54,11 @@ export class ReportCollector {
     const isSelected = page.fingerprints.some((fingerprint) => this.selected?.has(fingerprint) ?? true);
     if (!isSelected && !matchesLabels(this.query.matchers, groupLabels)) return;
     appendTo(pagesByGroup, group, { ...page, group, groupLabels });
-    const known = this.paged.size;
     for (const fingerprint of page.fingerprints) {
       this.paged.add(fingerprint);
       this.labelsByFingerprint.set(fingerprint, groupLabels);
     }
-    this.bytes += PAGE_BYTES + MENTION_BYTES * page.fingerprints.length + ALERT_BYTES * (this.paged.size - known);
+    this.otherBytes += PAGE_BYTES + MENTION_BYTES * page.fingerprints.length;
   }
 
   /** Adds a `received` or `acknowledgement` event. */
@@ -62,8 +67,9 @@ export class ReportCollector {
     const kept = keepAlerts(event, this.paged, withoutAnnotations);
     if (kept === null) return;
     for (const { fingerprint, labels } of listEndedAlerts(kept)) this.labelsByFingerprint.set(fingerprint, labels);
-    if (kept.atMs > this.query.toMs) this.later.add(kept);
-    else this.timeline.add(kept);
+    if (kept.atMs > this.query.toMs) return this.later.add(kept);
+    this.timeline.add(kept);
+    this.alertEvents += kept.fingerprints?.length ?? 0;
   }
 
   /** Completes the alerts with those that are firing now. Returns the ones among them that have paged. */
@@ -78,7 +84,9 @@ export class ReportCollector {
   addOther(event: TimelineEvent): void {
     const isNeeded =
       event.kind === 'silence' ? event.detail && this.mayMatter(event.detail) : event.group === undefined;
-    if (isNeeded) this.timeline.add({ ...event, message: '' });
+    if (!isNeeded) return;
+    this.timeline.add({ ...event, message: '' });
+    this.otherBytes += EVENT_BYTES;
   }
 
   private mayMatter({ action, startsAtMs, matchers }: SilenceDetail): boolean {

@@ -52,6 +52,14 @@ export class ReportTimeline {
     return { atMs, receiver, group, fingerprints, groupLabels };
   }
 
+  dropPagesBefore(fromMs: number): void {
+    for (const [group, pages] of this.pagesByGroup) {
+      const kept = pages.filter(({ atMs }) => atMs >= fromMs);
+      if (kept.length === 0) this.pagesByGroup.delete(group);
+      else this.pagesByGroup.set(group, kept);
+    }
+  }
+
   /** Returns the events that aren't about delivered notifications, oldest first. */
   listOtherEvents(): TimelineEvent[] {
     // The notifiers of a cluster store their events in batches, so the timeline is only roughly ordered by time.

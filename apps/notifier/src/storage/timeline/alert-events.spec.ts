@@ -24,24 +24,17 @@ describe('narrowEventToAlert', () => {
     );
   });
 
-  it('says in which state the alert was sent', () => {
-    const sent = {
-      kind: 'delivered' as const,
-      message: 'notified x (r): 2 firing, 1 resolved, fallback message sent: 1',
-    };
-    expect(messageOf({ ...sent, detail: { resolved: ['c'] } })).toBe(
-      'notified x (r): firing, fallback message sent: 1',
-    );
-    expect(messageOf({ ...sent, detail: { resolved: ['c'] } }, 'c')).toContain('(r): resolved, fallback');
-  });
-
-  it('does not describe an alert that timed out with no data as resolved', () => {
-    const message = 'notified x (r): 1 firing, 1 resolved, 1 timed out with no data';
-    const sent = { kind: 'delivered' as const, message, detail: { resolved: ['b', 'c'], noData: ['c'] } };
-    expect([messageOf(sent), messageOf(sent, 'c')]).toEqual([
-      'notified x (r): resolved',
-      'notified x (r): timed out with no data',
-    ]);
+  it.each([
+    [{ resolved: ['c'] }, 'notified x by slack (r): firing'],
+    [{ resolved: ['b'], fallbackReason: '1' }, 'notified x by slack (r): resolved, fallback message sent: 1'],
+    [{ resolved: ['b'], noData: ['b'] }, 'notified x by slack (r): timed out with no data'],
+    [
+      { isShadow: true, reasonText: 'r: {a=": 3 firing"}' },
+      'would have notified x by slack (r: {a=": 3 firing"}): firing',
+    ],
+  ])('says in which state the alert was sent, given %j', (detail, message) => {
+    const sent = { kind: 'delivered', integration: 'x/slack/0', message: 'any wording' } as const;
+    expect(messageOf({ ...sent, detail: { reason: 'r', ...detail } })).toBe(message);
   });
 
   it('says what suppresses this alert', () => {
@@ -133,7 +126,7 @@ describe('buildReceivedEvents', () => {
       'resolved: b (the labels of its rule were changed)',
     ]);
     expect(events[1]?.detail).toMatchObject({
-      alerts: [{ continuedBy: fingerprint({ alertname: 'c' }), generatorURL: 'http://x' }],
+      alerts: [{ continuedBy: fingerprint({ alertname: 'c' }), generatorURL: 'http://x', isEndInferred: true }],
     });
   });
 

@@ -1,5 +1,8 @@
 import {
+  type DeliveryDetail,
+  describeIntegration,
   type EndedAlert,
+  isRealResolution,
   type ReceivedDetail,
   RESOLVED_TEXTS,
   type ResolvedBecause,
@@ -22,7 +25,7 @@ export function narrowEventToAlert(event: TimelineEvent, fingerprint: string): T
   const one = { ...event, fingerprints: [fingerprint] };
   if (one.kind === 'received') return narrowReceived(one, fingerprint);
   if (one.kind === 'verdict') return narrowSuppressed(one, fingerprint);
-  return one.kind === 'delivered' ? narrowDelivered(one, event.fingerprints?.length ?? 0, fingerprint) : one;
+  return one.kind === 'delivered' ? narrowDelivered(one, fingerprint) : one;
 }
 
 function narrowReceived(event: EventOfKind<'received'>, fingerprint: string): TimelineEvent {
@@ -56,23 +59,29 @@ export function readSuppressionText(
   return `silenced by ${notes.join(' and by ')}`;
 }
 
-/** Replaces the alert counts in a delivery's message with the state in which this one alert was sent. */
+/** Describes a delivery with the state in which this one alert was sent, instead of the alert counts. */
 function narrowDelivered(
   event: EventOfKind<'attempt' | 'delivered' | 'failed' | 'warning'>,
-  count: number,
   fingerprint: string,
 ): TimelineEvent {
-  const { resolved = [], noData = [] } = event.detail ?? {};
+  const { integration, detail } = event;
+  if (integration === undefined || detail?.reason === undefined || detail.isTest) return event;
+  const { resolved = [], noData = [] } = detail;
   const isResolved = resolved.includes(fingerprint);
-  const message = event.message.replace(
-    `: ${formatAlertCounts(count - resolved.length, resolved.length, noData.length)}`,
-    noData.includes(fingerprint) ? ': timed out with no data' : isResolved ? ': resolved' : ': firing',
-  );
+  const state = noData.includes(fingerprint) ? 'timed out with no data' : isResolved ? 'resolved' : 'firing';
   return {
     ...event,
-    message,
-    detail: { ...event.detail, ...(resolved.length > 0 && { resolved: isResolved ? [fingerprint] : [] }) },
+    message: formatDeliveredMessage(integration, detail, state),
+    detail: { ...detail, ...(resolved.length > 0 && { resolved: isResolved ? [fingerprint] : [] }) },
   };
+}
+
+/** Returns the message of a `delivered` event. `sent` describes its alerts, such as `2 firing`. */
+export function formatDeliveredMessage(integrationKey: string, detail: DeliveryDetail, sent: string): string {
+  const { isShadow, reason = '', reasonText = reason, fallbackReason } = detail;
+  const verb = isShadow ? 'would have notified' : 'notified';
+  const fallback = fallbackReason === undefined ? '' : `, fallback message sent: ${fallbackReason}`;
+  return `${verb} ${describeIntegration(integrationKey)} (${reasonText}): ${sent}${fallback}`;
 }
 
 const changeTexts: Readonly<Record<ReceivedDetail['change'], string>> = {
@@ -235,6 +244,7 @@ function endedAlert(alert: Alert, nowMs: number): EndedAlert {
   const { fingerprint, labels, startsAtMs, endsAtMs, generatorURL, resolution } = alert;
   const noData = getNoDataEndReason(alert, nowMs);
   const reason = noData === undefined ? resolvedText(alert, nowMs) : describeNoDataEnd(noData);
+  const isEndInferred = noData === undefined && !isRealResolution(whyResolved(alert, nowMs)?.because ?? 'sender');
   const continuedBy = resolution?.continuedBy;
   return {
     fingerprint,
@@ -244,6 +254,7 @@ function endedAlert(alert: Alert, nowMs: number): EndedAlert {
     endsAtMs,
     ...(generatorURL !== '' && { generatorURL }),
     ...(reason !== null && reason !== RESOLVED_TEXTS.sender && { reason }),
+    ...(isEndInferred && { isEndInferred }),
     ...(continuedBy !== undefined && { continuedBy: fingerprintOf(continuedBy) }),
   };
 }

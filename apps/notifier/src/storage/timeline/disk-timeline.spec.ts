@@ -2,12 +2,12 @@ import { randomBytes } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { MIB } from '@tocsin/common/byte-units';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { DiskStore } from '@tocsin/state/disk/disk-store';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { DiskTimeline } from './disk-timeline.store';
-import { MIB } from './timeline-store';
 import {
   aLog,
   appendNumbered,
@@ -119,6 +119,23 @@ describe('DiskTimeline', () => {
       [18, 0],
       [16, 2],
     ]);
+  });
+
+  it.each([
+    ['keeps its batches during a brief fault', 9, 0, true, 19],
+    ['keeps its batches while there is space', 10, Infinity, true, 19],
+    ['keeps its batches if it must', 10, 0, false, 19],
+    ['gives way down to 16 MiB', 10, 0, true, 16],
+  ])('%s when it cannot seal', async (_, minutes, freeBytes, givesWay, kept) => {
+    const store = new MemoryStore();
+    store.readFreeBytes = async () => freeBytes;
+    const timeline = open(store);
+    vi.spyOn(timeline, 'seal').mockRejectedValue(new Error('read-only'));
+    for (let atMs = 0; atMs < 19; atMs++) await timeline.append([{ atMs, kind: 'system', message: 'x'.repeat(MIB) }]);
+    const log = aLog(timeline, { retentionMs: Infinity, givesWay });
+    for (const nowMs of [0, minutes * 60_000]) await expect(log.maintain(nowMs)).rejects.toThrow('read-only');
+    expect(await log.readStart()).toMatchObject({ atMs: 19 - kept });
+    expect(Math.floor(log.givenUpBytes / MIB)).toBe(19 - kept);
   });
 
   it('returns events even if the commit fails', async () => {

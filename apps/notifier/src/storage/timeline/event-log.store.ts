@@ -1,7 +1,8 @@
-import { chunk } from '@tocsin/common/collections';
+import { MIB } from '@tocsin/common/byte-units';
+import { chunk, sumBy } from '@tocsin/common/collections';
 import { readAhead } from '@tocsin/common/time/read-ahead';
 import { pause, runInSlices } from '@tocsin/common/time/slices';
-import { DAY_MS } from '@tocsin/common/time/units';
+import { DAY_MS, MINUTE_MS } from '@tocsin/common/time/units';
 import type { IdRange, ListedBlock } from '@tocsin/state/disk/block-table';
 import type { LogTableName } from '@tocsin/state/disk/disk-table';
 import type { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
@@ -11,7 +12,6 @@ import type { TimelineEvent } from './timeline-event';
 import {
   compareIds,
   getNextId,
-  MIB,
   PAGE_ENTRIES,
   type TimelineBatch,
   type TimelineLimits,
@@ -54,6 +54,9 @@ const BLOCKS_PER_READ = 32;
 /** A log keeps this much even if its storage is short of space. */
 const MIN_KEPT_BYTES = 16 * MIB;
 
+/** Unsealed batches give way only after sealing has failed for this long, so that a brief fault costs no events. */
+const SEALING_GRACE_MS = 10 * MINUTE_MS;
+
 /** Reads, seals, and trims a log of events, in the same way for SQLite and Redis. See ADR 10. */
 export class EventLog {
   /** Whether this notifier has appended events since the last `maintain`. */
@@ -61,6 +64,8 @@ export class EventLog {
 
   /** How much this notifier has deleted because the storage was short of space. */
   givenUpBytes = 0;
+
+  private failingSinceMs: number | null = null;
 
   constructor(
     readonly name: LogTableName,
@@ -156,9 +161,37 @@ export class EventLog {
   async maintain(nowMs: number): Promise<boolean> {
     this.hasGrown = false;
     const keepFromMs = nowMs - this.limits.retentionMs;
-    // Trimming comes first, because sealing fails on a full disk.
-    const hasTrimmed = await this.trimBlocks(keepFromMs);
-    return (await this.sealOldest(keepFromMs)) || hasTrimmed;
+    try {
+      // Trimming comes first, because sealing fails on a full disk.
+      const hasTrimmed = await this.trimBlocks(keepFromMs);
+      const hasSealed = await this.sealOldest(keepFromMs);
+      this.failingSinceMs = null;
+      return hasSealed || hasTrimmed;
+    } catch (error) {
+      this.failingSinceMs ??= nowMs;
+      if (nowMs - this.failingSinceMs >= SEALING_GRACE_MS) await this.trimBatches();
+      throw error;
+    }
+  }
+
+  /** Keeps only the newest of the unsealed batches if the storage is short of space. */
+  private async trimBatches(): Promise<void> {
+    if (!this.limits.givesWay || (await this.store.readRoom()).spareBytes >= 0) return;
+    let bytes = 0;
+    let kept = { id: '', bytes };
+    for (let range = NEWEST_FIRST; ;) {
+      const page = await this.store.readBatches(range, BATCHES_PER_READ);
+      const oldest = page.at(-1);
+      if (oldest === undefined) break;
+      bytes += sumBy(page, ({ text }) => text.length);
+      if (kept.bytes < MIN_KEPT_BYTES) kept = { id: oldest.id, bytes };
+      range = { ...range, before: oldest.id };
+    }
+    if (bytes === kept.bytes) return;
+    await this.store.deleteBatches(kept.id);
+    this.givenUpBytes += bytes - kept.bytes;
+    // The blocks are older still, and readers assume that a log has no holes.
+    await this.store.blocks.deleteBefore(kept.id);
   }
 
   private async trimBlocks(keepFromMs: number): Promise<boolean> {

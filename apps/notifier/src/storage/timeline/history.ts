@@ -72,7 +72,11 @@ export class HistoryTraces {
       if (selected?.has(fingerprint) === false) continue;
       getOrAdd(this.byFingerprint, fingerprint, () => ({ alerts: [], events: [], later: [] })).events.push(reduced);
     }
-    this.bytes += EVENT_BYTES + MENTION_BYTES * fingerprints.length + TRACE_BYTES * (this.byFingerprint.size - known);
+    // An alert's first firing counts in advance, because it may be found only after the period has been read.
+    this.bytes +=
+      EVENT_BYTES +
+      MENTION_BYTES * fingerprints.length +
+      (TRACE_BYTES + FIRING_BYTES) * (this.byFingerprint.size - known);
     for (const alert of api.listEndedAlerts(event)) this.addFiring(alert);
   }
 
@@ -81,8 +85,9 @@ export class HistoryTraces {
     const trace = this.byFingerprint.get(alert.fingerprint);
     const isAfterPeriod = alert.startsAtMs > (this.question.toMs ?? Infinity);
     if (trace === undefined || (isAfterPeriod && trace.alerts.length > 0)) return;
+    if (trace.alerts.length > 0) this.bytes += FIRING_BYTES;
     trace.alerts.push(alert);
-    this.bytes += FIRING_BYTES + sumBy(Object.values(alert.annotations), ({ length }) => length);
+    this.bytes += sumBy(Object.values(alert.annotations), ({ length }) => length);
   }
 
   /** Adds an event after the period. The stored alerts must have been added. */
@@ -233,7 +238,7 @@ function describeOutcome(
   // Only the latest event counts, because a later notification shows that a suppression has ended.
   const latest = events.find((one) => one.kind !== 'received' && one.fingerprints?.includes(alert.fingerprint));
   const why = latest && readSuppressionText(narrowEventToAlert(latest, alert.fingerprint), { hasComments: false });
-  const end = api.isInferredEnd(alert.reason) ? 'ended' : 'resolved';
+  const end = alert.isEndInferred ? 'ended' : 'resolved';
   if (why) return { state: 'suppressed', outcome: isFiring ? why : `${end} while ${why}` } as const;
   if (isFiring) return { state: 'firing', outcome: 'still firing' } as const;
   return { state: 'resolved', outcome: end === 'ended' ? `ended: ${alert.reason}` : 'resolved by itself' } as const;

@@ -27,6 +27,10 @@ export function listBegunBy(event: TimelineEvent, atMs: number): string[] {
 export class UntilFirstEnd {
   private readonly eventsByFingerprint = new Map<string, TimelineEvent[]>();
 
+  get alertCount(): number {
+    return this.eventsByFingerprint.size;
+  }
+
   /** Adds an event. Events must be added newest first. */
   add(event: TimelineEvent): void {
     const isEnd = event.kind === 'received' && event.detail?.change === 'resolved';

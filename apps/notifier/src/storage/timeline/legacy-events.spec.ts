@@ -25,4 +25,14 @@ describe('an event of 0.6.0', () => {
   ])('of the kind %s gets the facts of "%s"', (kind, message, detail, facts) => {
     expect(decodeEvent(JSON.stringify({ atMs: 0, kind, message, detail }))?.detail).toEqual({ ...detail, ...facts });
   });
+
+  it.each([
+    ['its series is gone', true],
+    ['the labels of its rule were changed', true],
+    ['its sender did not send it again before resolve_timeout had passed', true],
+    ['its rule has no result for it any more', undefined],
+  ])('says whether the end "%s" was inferred', (reason, isEndInferred) => {
+    const line = JSON.stringify({ atMs: 0, kind: 'received', message: '', detail: { alerts: [{ reason }] } });
+    expect(decodeEvent(line)?.detail).toEqual({ alerts: [{ reason, isEndInferred }] });
+  });
 });

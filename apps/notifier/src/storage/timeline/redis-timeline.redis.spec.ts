@@ -1,10 +1,11 @@
+import { MIB } from '@tocsin/common/byte-units';
 import { FakeClock } from '@tocsin/common/testing/fake-clock';
 import { useRedis } from '@tocsin/state/testing/redis-fixture';
 import { RedisServer } from '@tocsin/state/testing/redis-server';
 import { Redis } from 'ioredis';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { RedisTimeline } from './redis-timeline.store';
-import { getNominalEntries, MIB } from './timeline-store';
+import { getMaxStates } from './timeline-store';
 import {
   aLog,
   appendNumbered,
@@ -16,7 +17,7 @@ import {
 
 const redis = useRedis();
 
-const MAX_STATES = getNominalEntries(CONTRACT_LIMITS.maxBytes);
+const MAX_STATES = getMaxStates(CONTRACT_LIMITS.maxBytes);
 
 const event = { atMs: 0, kind: 'system', message: 'x' } as const;
 

@@ -1,3 +1,5 @@
+import { ENTRY_LENGTH } from '@tocsin/api/timeline';
+import { MIB } from '@tocsin/common/byte-units';
 import type { Clock } from '@tocsin/common/time/clock';
 import type { IdRange, ListedBlock, StoredBlock } from '@tocsin/state/disk/block-table';
 import type { LogTableName } from '@tocsin/state/disk/disk-table';
@@ -18,10 +20,8 @@ import {
   countEntries,
   DEFAULT_MAX_BYTES,
   encodeEvent,
-  ENTRY_LENGTH,
   getNextId,
-  getNominalEntries,
-  MIB,
+  getMaxStates,
   PAGE_ENTRIES,
   splitIntoBatches,
   type StorageRoom,
@@ -71,7 +71,7 @@ export class RedisTimeline implements TimelineStore {
     const nowMs = clock.nowMs();
     const stateHashes = [keys.timelineStates('a'), keys.timelineStates('b')];
     const relevant = await this.withoutUnknownResets(events, stateHashes);
-    const settings = [nowMs, limits.retentionMs, getNominalEntries(limits.maxBytes)];
+    const settings = [nowMs, limits.retentionMs, getMaxStates(limits.maxBytes)];
     // The commands go through one connection, so Redis runs them in this order.
     const writes = splitIntoBatches(relevant).map((batch) => {
       const args = batch.flatMap((event) => {

@@ -9,6 +9,11 @@ type AlertStart = Pick<EndedAlert, 'fingerprint' | 'startsAtMs'>;
 /** An alert can arrive this long before its start, if its sender's clock is ahead. */
 const SKEW_MS = HOUR_MS;
 
+// The approximate memory for each alert's start, its later events, and each other event, including the response.
+const START_BYTES = 100;
+const LATER_BYTES = 2_000;
+const EVENT_BYTES = 1_000;
+
 /**
  * Collects the events outside a period that tell how its alerts and silences began and ended. Call the methods in their
  * order, each with events that are newest first.
@@ -27,6 +32,12 @@ export class Surroundings {
     stored: Iterable<AlertStart>,
   ) {
     for (const alert of stored) this.noteStart(alert);
+  }
+
+  /** The estimated memory of what has been collected. It never shrinks. */
+  get bytes(): number {
+    const { startMsByFingerprint, later, others } = this;
+    return START_BYTES * startMsByFingerprint.size + LATER_BYTES * later.alertCount + EVENT_BYTES * others.length;
   }
 
   /** Notes the alerts of an event within the period. */

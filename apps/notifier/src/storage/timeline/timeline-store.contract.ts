@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { ENTRY_LENGTH } from '@tocsin/api/timeline';
 import { nullLog } from '@tocsin/common/log/log';
 import type { FakeClock } from '@tocsin/common/testing/fake-clock';
 import type { IdRange } from '@tocsin/state/disk/block-table';
@@ -6,13 +7,7 @@ import { UnreadableRows } from '@tocsin/state/stored/unreadable-rows';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { EventLog, type LogSelection } from './event-log.store';
 import type { TimelineEvent } from './timeline-event';
-import {
-  decodeEvent,
-  ENTRY_LENGTH,
-  type TimelineBatch,
-  type TimelineLimits,
-  type TimelineStore,
-} from './timeline-store';
+import { decodeEvent, type TimelineBatch, type TimelineLimits, type TimelineStore } from './timeline-store';
 
 export interface TimelineHarness {
   /** Stores of two instances that share their state. `a` and `b` are the same if there can only be one. */

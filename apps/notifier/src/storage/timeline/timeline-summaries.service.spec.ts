@@ -64,7 +64,9 @@ async function openWith(...events: TimelineEvent[]) {
   const queries = new TimelineQueriesService(log, { flush: async () => {} } as never, alertStore);
   const read = vi.spyOn(store.blocks, 'read');
   const countOpened = () => read.mock.calls.flat(2).length;
-  return { log, queries, summaries: new TimelineSummariesService(queries, log, alertStore), countOpened, read };
+  const memory = { heapLimitBytes: Infinity };
+  const summaries = new TimelineSummariesService(queries, log, alertStore, memory);
+  return { log, queries, summaries, memory, countOpened, read };
 }
 
 const PERIOD = {
@@ -119,6 +121,12 @@ describe('the history of a past period', () => {
     expect((await summaries.history({ ...PERIOD, fromMs: 75 * HOUR_MS, toMs: null }, NOW_MS)).rows).toHaveLength(1);
   });
 
+  it('covers only the end of the period if memory is short, even if the alerts end later', async () => {
+    const { summaries, memory } = await openWith(...fires('A', 11, 30), ...fires('B', 12, 31), ...fires('C', 13, 32));
+    memory.heapLimitBytes = 15_000;
+    expect(await summaries.history(PERIOD, NOW_MS)).toMatchObject({ total: 2, shortenedToMs: 12 * HOUR_MS });
+  });
+
   it('says where the timeline begins', async () => {
     const { summaries } = await openWith(...fires('A', 22, 30));
     expect(await summaries.history(PERIOD, NOW_MS)).toMatchObject({
@@ -157,7 +165,13 @@ describe('the surroundings of a period', () => {
   ])('are found for %s', async (_, events, hours) => {
     const { summaries } = await openWith(...events);
     const found = await summaries.listSurroundings(PERIOD.fromMs, PERIOD.toMs);
-    expect(found.map(({ atMs }) => atMs / HOUR_MS)).toEqual(hours);
+    expect(found?.map(({ atMs }) => atMs / HOUR_MS)).toEqual(hours);
+  });
+
+  it('are not returned in part if they do not fit into the memory', async () => {
+    const { summaries, memory } = await openWith(...fires('A', 5, 30), ...fires('B', 6, 31));
+    memory.heapLimitBytes = 10_000;
+    expect(await summaries.listSurroundings(PERIOD.fromMs, PERIOD.toMs)).toBeNull();
   });
 });
 

@@ -1,21 +1,23 @@
 import { Injectable } from '@nestjs/common';
 import type { History, NotificationHistory, TimelineStorage } from '@tocsin/api/timeline';
-import { readHeapLimitBytes } from '@tocsin/common/lifecycle/heap';
 import { forEachInSlices, runInSlices } from '@tocsin/common/time/slices';
 import { HOUR_MS } from '@tocsin/common/time/units';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import pLimit from 'p-limit';
 import { AlertStore } from '../alerts/alert-store';
+import { MemoryOptions } from '../alerts/memory-budget';
 import { toHistoryStart } from './event-json';
 import { EventLog } from './event-log.store';
 import { buildHistory, HISTORY_KINDS, type HistoryQuery, HistoryTraces } from './history';
 import { COUNTED_KINDS, NotificationCounts, startOfHour } from './notification-counts';
 import { Surroundings } from './surroundings';
 import type { TimelineEvent } from './timeline-event';
-import { STOP, TimelineQueriesService } from './timeline-queries.service';
+import { STOP, TimelineQueriesService, type TimelineScan } from './timeline-queries.service';
 
 /** A history that needs more memory covers only the end of its period. */
-const MAX_HISTORY_BYTES = readHeapLimitBytes() / 5;
+const HISTORY_HEAP_SHARE = 0.2;
+
+const SURROUNDINGS_HEAP_SHARE = 0.3;
 
 /** A day, with a margin for the client's clock. */
 const RECENT_MS = 25 * HOUR_MS;
@@ -35,6 +37,7 @@ export class TimelineSummariesService {
     private readonly queries: TimelineQueriesService,
     private readonly log: EventLog,
     private readonly alertStore: AlertStore,
+    private readonly memory: MemoryOptions,
   ) {}
 
   /** Returns the rows of the web UI's History screen. */
@@ -53,7 +56,7 @@ export class TimelineSummariesService {
       let shortened: Pick<History, 'shortenedToMs'> | undefined;
       await this.queries.forEach({ ...scan, alerts, fromMs, toMs }, (event) => {
         traces.add(event, alerts);
-        if (traces.bytes > MAX_HISTORY_BYTES) shortened = { shortenedToMs: event.atMs };
+        if (traces.bytes > HISTORY_HEAP_SHARE * this.memory.heapLimitBytes) shortened = { shortenedToMs: event.atMs };
         return shortened && STOP;
       });
       await runInSlices(forEachInSlices(stored, (alert) => traces.addFiring(alert)));
@@ -79,17 +82,19 @@ export class TimelineSummariesService {
     });
   }
 
-  /** Returns the events before and after a period that a backtest of it needs, oldest first. */
-  listSurroundings(fromMs: number, toMs: number, signal?: AbortSignal): Promise<TimelineEvent[]> {
+  /** Returns the events before and after a period that a backtest of it needs, oldest first. Null if too many. */
+  listSurroundings(fromMs: number, toMs: number, signal?: AbortSignal): Promise<TimelineEvent[] | null> {
     return this.surroundingsTurns(async () => {
-      const { queries } = this;
       const found = new Surroundings(fromMs, toMs, this.alertStore.alerts.values());
-      const ofAlerts = { kinds: ['received', 'acknowledgement'], isChangesOnly: true, signal } as const;
-      await queries.forEach({ ...ofAlerts, fromMs, toMs }, (event) => found.noteAlerts(event));
-      await queries.forEach({ ...ofAlerts, fromMs: toMs + 1 }, (event) => found.addLater(event));
-      await queries.forEach({ ...ofAlerts, ...found.selectEarlier() }, (event) => found.addEarlier(event));
-      await queries.forEach({ kinds: ['silence', 'system', 'config'], signal }, (event) => found.addOther(event));
-      return found.list();
+      const isFull = (): boolean => found.bytes > SURROUNDINGS_HEAP_SHARE * this.memory.heapLimitBytes;
+      const read = (scan: TimelineScan, add: (event: TimelineEvent) => void) =>
+        this.queries.forEach({ ...scan, signal }, (event) => (isFull() ? STOP : add(event)));
+      const ofAlerts = { kinds: ['received', 'acknowledgement'], isChangesOnly: true } as const;
+      await read({ ...ofAlerts, fromMs, toMs }, (event) => found.noteAlerts(event));
+      await read({ ...ofAlerts, fromMs: toMs + 1 }, (event) => found.addLater(event));
+      await read({ ...ofAlerts, ...found.selectEarlier() }, (event) => found.addEarlier(event));
+      await read({ kinds: ['silence', 'system', 'config'] }, (event) => found.addOther(event));
+      return isFull() ? null : found.list();
     });
   }
 

@@ -63,7 +63,7 @@ function describeStart({ shortenedToMs, historyBeginsAt }: History) {
   return (
     historyBeginsAt && (
       <>
-        The history begins only at <ClockTime at={historyBeginsAt} />.
+        The history begins at <ClockTime at={historyBeginsAt} />.
       </>
     )
   );

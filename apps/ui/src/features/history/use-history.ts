@@ -21,14 +21,22 @@ export function useHistory({ query, matchers = [] }: { query: TextMap; matchers?
 export function useRecentHistory(wanted: number) {
   return useQuery({
     queryKey: ['recent-history', wanted],
-    queryFn: async ({ signal }) => {
+    queryFn: async ({ client, signal }) => {
+      let recentRows: History['rows'] = [];
       for (const periodMs of [HOUR_MS, DAY_MS, 7 * DAY_MS]) {
         const history = await request<History>(`${PATH}?limit=20&from=${toIsoTime(Date.now() - periodMs)}`, { signal });
         const { rows, total, historyBeginsAt } = history;
         const hasEnough = total > rows.length || countIf(rows, ({ endsAtMs }) => endsAtMs !== null) >= wanted;
         if (hasEnough || historyBeginsAt !== undefined) return history;
+        recentRows = rows;
       }
-      return request<History>(`${PATH}?limit=20`, { signal });
+      // The older rows don't change, so the whole history is searched again only if the recent ones have.
+      return client.fetchQuery({
+        queryKey: ['whole-history', recentRows],
+        queryFn: () => request<History>(`${PATH}?limit=20`, { signal }),
+        staleTime: HOUR_MS,
+        gcTime: HOUR_MS,
+      });
     },
     refetchInterval: MINUTE_MS,
   });

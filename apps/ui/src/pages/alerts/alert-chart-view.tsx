@@ -1,12 +1,13 @@
 import type { TimelineEvent, TimelineKind } from '@tocsin/api/timeline';
 import { indexBy } from '@tocsin/common/collections';
 import { descending } from '@tocsin/common/order';
+import { DAY_MS } from '@tocsin/common/time/units';
 import { useMemo } from 'react';
 import { useSettings } from '../../browser/local-storage';
 import { useExplanation } from '../../features/explain/explain-alert';
 import type { Period } from '../../features/graph/chart-data';
 import { useShownState } from '../../live/use-live';
-import { formatAxisTime } from '../../time/format-time';
+import { formatAxisTime, toIsoTime } from '../../time/format-time';
 import { useClockFormat, useNow } from '../../time/times';
 import { useNewestEvents, useTimeline } from '../../features/timeline/use-timeline';
 import { buildAlertChart, chooseAxisTicks, type ChartRow, listSilencedSpans } from './alert-chart';
@@ -18,13 +19,16 @@ import { mayProblemGoOn, type ShownAlert, useAlertEnd, useEndReason, useFiringPe
 const REFRESH_MS = 5_000;
 const MAX_TICKS = 5;
 
+/** The chart begins a little before the alert, so events are loaded from this long before its start. */
+const LEAD_MS = DAY_MS;
+
 /** Charts when an alert was pending, firing, acknowledged, and suppressed, and when notifications were sent. */
 export function AlertChart({ alert, isResolved }: ShownAlert) {
   const { fingerprint, labels, startsAt } = alert;
   const nowMs = useNow(REFRESH_MS);
   const { silences } = useShownState();
   const { data: explanation } = useExplanation(labels);
-  const events = useEvents(fingerprint);
+  const events = useEvents(fingerprint, toIsoTime(Math.max(0, startsAt - LEAD_MS)));
   const { data: recorded } = useFiringPeriods(fingerprint, isResolved);
   const pendingMs = (useAlertingRule(alert)?.duration ?? 0) * 1_000;
   const endsAtMs = useAlertEnd(alert, isResolved);
@@ -116,9 +120,9 @@ const EVENT_KINDS = ['delivered', 'failed', 'verdict', 'acknowledgement'] as con
  * Returns the alert's timeline events, newest first, including older ones that only the chart shows. Each kind is
  * fetched separately, so that the many events of a failing receiver don't crowd out the others.
  */
-function useEvents(fingerprint: string): readonly TimelineEvent[] {
-  const { data: latest } = useTimeline({ fingerprint });
-  const queries = EVENT_KINDS.map((kind) => ({ fingerprint, kind }));
+function useEvents(fingerprint: string, from: string): readonly TimelineEvent[] {
+  const { data: latest } = useTimeline({ fingerprint, from });
+  const queries = EVENT_KINDS.map((kind) => ({ fingerprint, kind, from }));
   const { data: older } = useNewestEvents(queries, 200, { intervalMs: () => 60_000 });
   return useMemo(() => {
     const pages = [...(older ?? []), ...(latest?.pages ?? [])];

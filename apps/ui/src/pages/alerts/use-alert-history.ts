@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query';
 import type { Alert } from '@tocsin/api/live-events';
-import { type EndedAlert, isInferredEnd, listEndedAlerts, type TimelinePage } from '@tocsin/api/timeline';
+import { type EndedAlert, isRealResolution, listEndedAlerts, type TimelinePage } from '@tocsin/api/timeline';
 import { request } from '../../api/request';
 import { useExplanation } from '../../features/explain/explain-alert';
 import { getNoDataReason } from '../../live/alert-properties';
@@ -23,7 +23,7 @@ export function useEndedAlert(fingerprint: string, isResolved = true): EndedAler
     const alerts = pages.flatMap(({ events }) => events.flatMap(listEndedAlerts));
     return alerts.find((alert) => alert.fingerprint === fingerprint) ?? null;
   };
-  const { data } = useNewestEvents([{ kind: 'received', fingerprint }], 20, {
+  const { data } = useNewestEvents([{ kind: 'received', fingerprint, lastFiring: 'true' }], 20, {
     isEnabled: isResolved,
     // Poll until the timeline has the alert's end. The notifier records a timed-out alert's end only after a delay.
     intervalMs: (pages) => (pages && endIn(pages) ? null : RETRY_MS),
@@ -48,21 +48,24 @@ export function useAlertEnd({ fingerprint, labels }: Alert, isResolved: boolean)
 export function useEndReason(
   alert: Alert,
   isResolved: boolean,
-): { readonly kind: 'resolved' | 'no data' | 'unknown'; readonly text: string } | null {
+): { readonly kind: 'resolved' | 'inferred' | 'no data' | 'unknown'; readonly text: string } | null {
   const known = useExplanation(alert.labels).data?.alert?.resolved;
   const ended = useEndedAlert(alert.fingerprint, isResolved);
   if (!isResolved || known?.because === 'sender') return null;
-  if (known !== undefined) return { kind: known.because === 'no-data' ? 'no data' : 'resolved', text: known.text };
+  if (known?.because === 'no-data') return { kind: 'no data', text: known.text };
+  if (known !== undefined) return { kind: isRealResolution(known.because) ? 'resolved' : 'inferred', text: known.text };
   // While the timeline is loading, use the last live alert, so that an alert with no data doesn't look resolved.
   const noData = getNoDataReason(ended ?? alert);
   if (noData !== undefined) return { kind: 'no data', text: noData };
   if (!ended) return { kind: 'unknown', text: 'Tocsin has no data on how this alert ended' };
-  return ended.reason === undefined ? null : { kind: 'resolved', text: ended.reason };
+  return ended.reason === undefined
+    ? null
+    : { kind: ended.isEndInferred ? 'inferred' : 'resolved', text: ended.reason };
 }
 
 /** Returns whether a result of `useEndReason` is an end other than a real resolution. */
 export function mayProblemGoOn(end: ReturnType<typeof useEndReason>): boolean {
-  return end !== null && (end.kind !== 'resolved' || isInferredEnd(end.text));
+  return end !== null && end.kind !== 'resolved';
 }
 
 /** Fetches the alert's firing periods and all silence events from the timeline. */

@@ -108,12 +108,12 @@ function Caveats({ insights: { from, shortenedBy, isCutByRetention, gaps } }: { 
     <div className={classes.caveats}>
       {shortenedBy === 'memory' && (
         <p>
-          The report begins only at <ClockTime at={from} />. {MEMORY_ADVICE}
+          The report begins at <ClockTime at={from} />. {MEMORY_ADVICE}
         </p>
       )}
       {shortenedBy === 'timeline' && (
         <p>
-          The timeline begins only at <ClockTime at={from} />. {isCutByRetention && RETENTION_ADVICE}
+          The timeline begins at <ClockTime at={from} />. {isCutByRetention && RETENTION_ADVICE}
         </p>
       )}
       {gaps.slice(-MAX_GAPS).map((gap) => (
