@@ -31,7 +31,7 @@ export function useRecentHistory(wanted: number) {
         recentRows = rows;
       }
       // The older rows don't change, so the whole history is searched again only if the recent ones have.
-      return client.fetchQuery({
+      return client.query({
         queryKey: ['whole-history', recentRows],
         queryFn: () => request<History>(`${PATH}?limit=20`, { signal }),
         staleTime: HOUR_MS,
