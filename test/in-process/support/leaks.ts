@@ -55,8 +55,9 @@ export async function apiLeaks(notifier: ClockedNotifier, alertname: string): Pr
   };
   const found: string[] = [];
   for (const path of readablePaths()) {
-    // The report rejects parameters that it doesn't know.
-    found.push(...(await look(path.includes('/report') ? path : `${path}?limit=1000`)));
+    // These have no limit, and reject parameters that they don't know.
+    const hasNoLimit = /\/report|\/timeline\/(?:feed|surroundings)/.test(path);
+    found.push(...(await look(hasNoLimit ? path : `${path}?limit=1000`)));
   }
   found.push(...(await look(EVENTS)));
   found.push(...(await look('/api/tocsin/v1/explain', posted({ labels: { alertname } }))));
