@@ -99,7 +99,7 @@ describe('an error in the log', () => {
     onTestFinished(() => now.mockRestore());
     const err = createBug();
     const written = lines({}, (log) => {
-      for (const rule of 'aabcdefg') log.error('m', { rule, err });
+      for (const rule of ['a', 'a', 'b', 'c', 'd', 'e', 'f', 'g']) log.error('m', { rule, err });
       log.error('m', { rule: 'other', err: createBug() });
       now.mockReturnValue(60_000);
       log.error('m', { rule: 'a', err });
