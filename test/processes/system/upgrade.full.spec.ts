@@ -21,6 +21,12 @@ const GROUP_INTERVAL_MS = 1_000;
 const BUILD_LIMIT_MS = 900_000;
 const release = LAST_RELEASE?.version ?? '(skipped: the Git history has no release from 0.5.0 on)';
 
+/** The defaults of the last release that the changelog says have changed, as `command flag`. The flags must remain. */
+const CHANGED_DEFAULTS = [
+  / --timeline\.max-entries \(default 200000\)$/,
+  /^(?:report|backtest) --timeout \(default 30s\)$/,
+];
+
 const RULES = 'groups: [{ name: g, interval: 1s, rules: [{ alert: Down, expr: down }] }]';
 
 const started = new Started();
@@ -115,7 +121,11 @@ describe.skipIf(LAST_RELEASE === null)(`with the last release, ${release}`, () =
     expect(before.get('notifier')).toContain('--data.retention (default 120h)');
     for (const [command, flags] of before) {
       if (now.has(command)) {
-        expect(now.get(command), command).toEqual(expect.arrayContaining(flags));
+        const expected = flags.map((flag) => {
+          const hasChanged = CHANGED_DEFAULTS.some((pattern) => pattern.test(`${command} ${flag}`));
+          return hasChanged ? expect.stringContaining(flag.split(' ', 1)[0]!) : flag;
+        });
+        expect(now.get(command), command).toEqual(expect.arrayContaining(expected));
       } else {
         // The man page leaves out aliases.
         const help = (await run(PROGRAM, ...command.split(' '), '--help')).replaceAll(/\s+/g, ' ');
