@@ -32,6 +32,7 @@ export const SECTIONS: readonly Section[] = [
   {
     title: 'Alerts and notifications',
     pages: {
+      'collecting-metrics': 'Collect metrics',
       'alerting-rules': 'Alerting rules',
       'missing-data': 'Missing data',
       'rules-on-logs': 'Rules on logs',
@@ -43,16 +44,13 @@ export const SECTIONS: readonly Section[] = [
       'silence-api': 'Silences from scripts',
       'reducing-noise': 'Reducing noise',
       testing: 'Testing',
+      teams: 'Many teams',
       'web-ui': 'Web UI',
     },
   },
   {
     title: 'On call',
     pages: { 'on-call': 'Escalation policies', paging: 'Paging', shifts: 'Shifts', reports: 'Reports' },
-  },
-  {
-    title: 'Metrics',
-    pages: { scraping: 'Scraping', pushing: 'Pushing', 'remote-write': 'Remote write', 'metrics-storage': 'Storage' },
   },
   {
     title: 'Run in production',

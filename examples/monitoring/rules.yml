@@ -210,7 +210,7 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} cannot read the targets of {{ $labels.config }}'
           description: Known targets stay in use, but new ones are missing. The log has the reason. Check the file, URL or DNS name of the service discovery, and its password.
-          documentation: docs/scraping.md#use-service-discovery
+          documentation: docs/collecting-metrics.md#use-tls-service-discovery-or-relabeling
 
       - alert: TocsinSamplesNotForwarded
         expr: rate(prometheus_remote_storage_samples_retried_total{job=~".*tocsin.*"}[5m]) > 0

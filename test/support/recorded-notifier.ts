@@ -14,11 +14,13 @@ export interface PastAlert {
   readonly labels: Labels;
   readonly startsAtMs: number;
   readonly endsAtMs: number;
-  /** When the receiver `pager` sent it to PagerDuty. Absent if it didn't. */
+  /** The default is `pager`. */
+  readonly receiver?: string;
+  /** When the receiver sent it to PagerDuty. Absent if it didn't. */
   readonly pagedAtMs?: number;
   /** The person who got that page instead of PagerDuty. */
   readonly person?: string;
-  /** An acknowledgement in the group of the receiver `pager`. */
+  /** An acknowledgement in the group of the receiver. */
   readonly acknowledgement?: { readonly atMs: number; readonly by: string; readonly note: string };
 }
 
@@ -62,7 +64,8 @@ function buildMonthReport(newestFirst: readonly TimelineEvent[]): Report {
     .report;
 }
 
-function toEvents({ labels, startsAtMs, endsAtMs, pagedAtMs, person, acknowledgement }: PastAlert): TimelineEvent[] {
+function toEvents(past: PastAlert): TimelineEvent[] {
+  const { labels, startsAtMs, endsAtMs, receiver = 'pager', pagedAtMs, person, acknowledgement } = past;
   const alert = { fingerprint: fingerprint(labels), labels, annotations: {}, startsAtMs, endsAtMs };
   const events = [
     toEvent(startsAtMs, 'received', { change: 'started' }),
@@ -74,7 +77,7 @@ function toEvents({ labels, startsAtMs, endsAtMs, pagedAtMs, person, acknowledge
     events.push({
       ...delivered,
       group: alert.fingerprint,
-      integration: 'pager/pagerduty/0',
+      integration: `${receiver}/pagerduty/0`,
       ...toPerson,
     } as TimelineEvent);
   }
@@ -82,7 +85,7 @@ function toEvents({ labels, startsAtMs, endsAtMs, pagedAtMs, person, acknowledge
     const { atMs, by, note } = acknowledgement;
     events.push(toEvent(atMs, 'acknowledgement', { action: 'acknowledged', by, note }));
   }
-  return events.map((event) => ({ receiver: 'pager', ...event, fingerprints: [alert.fingerprint] }));
+  return events.map((event) => ({ receiver, ...event, fingerprints: [alert.fingerprint] }));
 }
 
 function toEvent(atMs: number, kind: TimelineEvent['kind'], detail: Record<string, unknown>): TimelineEvent {

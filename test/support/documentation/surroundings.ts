@@ -55,9 +55,11 @@ export async function startSurroundings(started: Started): Promise<Surroundings>
   const alertmanager = await started.add(Alertmanager.start('route: { receiver: db }\nreceivers: [{ name: db }]'));
 
   const lastWeek = await started.add(RecordedNotifier.start(0, listFullDisks()));
+  const teamWeek = await started.add(RecordedNotifier.start(0, listFullDisks().map(assignToDatabaseTeam)));
   const lastMonth = await started.add(RecordedNotifier.start(0, listPagesOfMonth()));
 
   const standIns: StandIn[] = [
+    [/(?<=tocsin backtest --base=deployed --notifier\.url=)http:\/\/tocsin:9093/g, teamWeek.url],
     [/(?<=tocsin backtest .*--notifier\.url=)http:\/\/tocsin:9093/g, lastWeek.url],
     [/(?<=tocsin report .*--notifier\.url=)http:\/\/tocsin:9093/g, lastMonth.url],
     [/(?<=--alertmanager\.url=)http:\/\/alertmanager:9093/g, alertmanager.url],
@@ -111,6 +113,11 @@ function listFullDisks(): PastAlert[] {
     const labels = { alertname: 'DiskFull', instance, severity: 'critical' };
     return { labels, ...times, ...(instance === 'db1' && { acknowledgement }) };
   });
+}
+
+/** Returns the alert with the label and the receiver that it has in `docs/teams.md`. */
+function assignToDatabaseTeam(alert: PastAlert): PastAlert {
+  return { ...alert, labels: { ...alert.labels, team: 'db' }, receiver: 'db-pager' };
 }
 
 /**

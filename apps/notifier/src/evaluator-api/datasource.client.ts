@@ -38,7 +38,10 @@ const USUAL_PAUSE = `(
   max_over_time((push_time_seconds - push_time_seconds offset 5m > 0)[1d:5m]) or 0 * (changes(push_time_seconds[1d]) > 0)
 )`;
 
-/** PromQL for the time of each group's last push if it is overdue, or else 0. docs/pushing.md defines overdue. */
+/**
+ * PromQL for the time of each group's last push if it is overdue, or else 0.
+ * See docs/reference/metrics-store.md#older-than-usual.
+ */
 export const LAST_PUSHES = `push_time_seconds and (
   time() - push_time_seconds > 25 * 3600 or time() - push_time_seconds > clamp_min(2 * ${USUAL_PAUSE}, 600)
 ) or 0 * push_time_seconds`;
