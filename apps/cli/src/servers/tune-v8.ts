@@ -1,14 +1,10 @@
 import type { EventEmitter } from 'node:events';
 import { setFlagsFromString } from 'node:v8';
 
-/** Whether the process runs a notifier, which allocates in bursts, or only an evaluator, which allocates evenly. */
-export type AllocationPattern = 'bursts' | 'even';
-
-/** How far the old generation may grow beyond the live data. By default, V8 allows up to 300%. */
-const HEAP_GROWTH_PERCENT = { bursts: 50, even: 25 };
-
 /** The V8 flags that every server runs with. See ADR 38. */
 const FLAGS = [
+  // By default, V8 lets the old generation grow up to 300% beyond the live data.
+  '--heap-growing-percent=50',
   // When many new alerts survive garbage collection, V8 starts to allocate all alert objects in the old generation.
   // That wastes memory on re-sent alerts, which are discarded right away.
   '--no-allocation-site-pretenuring',
@@ -26,11 +22,10 @@ const FLAGS = [
  * The flags are set late rather than on the command line, because V8 discards code that was cached with different
  * flags. Every start would then have to recompile that code, including Node.js's own modules.
  */
-export function tuneV8(pattern: AllocationPattern): void {
+export function tuneV8(): void {
   // Tocsin's launcher script saves V8's code cache on this event. Emit it before the flags change, or the next start
   // would reject the cache.
   (process as EventEmitter).emit('tocsin:started');
-  setFlagsFromString(`--heap-growing-percent=${HEAP_GROWTH_PERCENT[pattern]}`);
   for (const flag of FLAGS) setFlagsFromString(flag);
   // The heap size that `bin/tocsin` gives a notifier would override the lower limit of each new worker thread. The main
   // thread's heap keeps its size.
