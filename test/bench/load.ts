@@ -137,11 +137,16 @@ export class Sender {
   }
 
   /** Reads a path to its end without parsing it. */
-  async get(path: string): Promise<{ latencyMs: number; body: Buffer }> {
+  get(path: string): Promise<{ latencyMs: number; body: Buffer }> {
+    return this.request('GET', path);
+  }
+
+  /** Sends a request without a body. Throws unless the response has the status 200. */
+  async request(method: 'GET' | 'POST' | 'DELETE', path: string): Promise<{ latencyMs: number; body: Buffer }> {
     const begunMs = performance.now();
-    const { statusCode, body } = await this.pool.request({ method: 'GET', path });
+    const { statusCode, body } = await this.pool.request({ method, path });
     const bytes = Buffer.from(await body.arrayBuffer());
-    if (statusCode !== 200) throw new Error(`GET ${path}: ${statusCode} ${bytes.toString()}`);
+    if (statusCode !== 200) throw new Error(`${method} ${path}: ${statusCode} ${bytes.toString()}`);
     return { latencyMs: performance.now() - begunMs, body: bytes };
   }
 

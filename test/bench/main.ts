@@ -2,7 +2,7 @@ import { type BenchRun } from './bench-case';
 import { allGoals } from './all-goals';
 import { backtest } from './backtest';
 import { commands } from './commands';
-import { runComparison } from './comparison/run-comparison';
+import { runCompany, runComparison } from './comparison/run-comparison';
 import { runFaults } from './faults/run-faults';
 import { groups } from './groups';
 import { history } from './history';
@@ -29,7 +29,7 @@ import { runStorms } from './storm/run-storms';
 import { targets } from './target';
 import { templates } from './templates';
 
-const RUNS: Record<Exclude<Bench, 'sizing' | 'storm' | 'faults'>, BenchRun> = {
+const RUNS: Record<Exclude<Bench, 'company' | 'sizing' | 'storm' | 'faults'>, BenchRun> = {
   ingest,
   groups,
   read,
@@ -59,6 +59,7 @@ async function main(): Promise<void> {
   const options = parseOptions(process.argv.slice(2));
   if (options === 'help') return void process.stdout.write(USAGE);
   const { bench } = options;
+  if (bench === 'company') return runCompany(options, progress);
   if (bench === 'sizing') return runSizing(options, progress);
   if (bench === 'storm') return runStorms(options, progress);
   if (bench === 'faults') return runFaults(options, progress);

@@ -1,6 +1,7 @@
 /** The loads that the comparison and `sizing` put on a notifier. */
 import { realisticAlert } from '../support/alerts';
 import { Started } from '../support/started';
+import { type TempDirectory } from '../support/temp-directory';
 import { listDelaysMs } from './groups';
 import { batchesOf, buildBatches, Sender, setEndsAt } from './load';
 import { cpuSecondsSince, percentile, settle, waitOutStartPause } from './measure';
@@ -12,7 +13,7 @@ import { type Server, type Target } from './target';
 export const BATCH = 256;
 
 export const ALERT_LIFETIME_MS = 3_600_000;
-const RESEND_DELAY_MS = 60_000;
+export const RESEND_DELAY_MS = 60_000;
 const CONNECTIONS = 4;
 const GROUP_WAIT_MS = 1_000;
 const STALL_LIMIT_MS = 60_000;
@@ -35,10 +36,11 @@ export async function withServer<T>(
   target: Target,
   config: string,
   measure: (server: Server, sender: Sender) => Promise<T>,
+  directory?: TempDirectory,
 ): Promise<T> {
   const started = new Started();
   try {
-    const server = await started.add(target.start(config));
+    const server = await started.add(target.start(config, directory));
     const sender = new Sender(server.url, CONNECTIONS);
     await started.add({ stop: () => sender.close() });
     return await measure(server, sender);

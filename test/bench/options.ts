@@ -1,6 +1,7 @@
 import { parseArgs } from 'node:util';
 
 const BENCHES = [
+  'company',
   'sizing',
   'storm',
   'faults',
@@ -45,7 +46,7 @@ export interface BenchOptions {
   all: boolean;
   /** How often the comparison runs each workload on each program. Null for each workload's default. */
   runs: number | null;
-  /** Multiplies the number of alerts, groups, silences, rules, and series in the comparison, `sizing`, and `storm`. */
+  /** Multiplies the size of the workloads in the comparison, `company`, `history`, `sizing`, and `storm`. */
   scale: number;
   /** The workloads of the comparison, the storms, or the faults. Null for all of them. */
   only: readonly string[] | null;
@@ -81,11 +82,11 @@ export interface BenchOptions {
 export const USAGE = `npm run bench [-- options]
 
 Compares Tocsin with Alertmanager and vmalert, in one process and with Redis.
-This takes about eight minutes on two idle cores.
+This takes 11 to 17 minutes on two idle cores.
 
   --peer PATH       the Alertmanager to compare with. Default: alertmanager or prometheus-alertmanager on the PATH
   --vmalert PATH    the vmalert to compare with. Default: the one on the PATH
-  --only NAME,…     run only these workloads: start, idle, ingest, groups, silences, rules, quiet-rules
+  --only NAME,…     run only these workloads: start, idle, ingest, groups, silences, rules, overload, quiet-rules
   --long            also run quiet-rules, which takes ten more minutes
   --runs N          how often to run each workload on each program. Default: 3, and 1 for idle and the rules
   --scale X         multiply the size of each workload, such as 0.1 for a quick trial
@@ -93,6 +94,7 @@ This takes about eight minutes on two idle cores.
   --all             also measure the project's own goals, which takes about an hour
 
 Other benchmarks: npm run bench -- BENCH [options]
+  company   100 teams beside Alertmanager; takes --peer PATH, --runs, --scale, and --write; about 6 minutes
   sizing    memory and CPU time for each number of alerts, groups, rules, and series; takes --scale and --write
   storm     whether other alerts are notified on time during a flood, beside Alertmanager; about 15 minutes
   faults    lost, late, and repeated notifications while a replica or Redis fails, beside the peers; about 8 minutes
@@ -131,7 +133,7 @@ Their options
   --batch N,…       alerts per request. Default 64,256 for ingest (the others use 256)
   --rules N,…       own-rules: 10000
   --series N,…      samples: 100000
-  --minutes N       history: length of what is sent. Default 60
+  --minutes N       samples: length of what is sent. Default 60
   --connections N   concurrent requests. Default 4
   --json            print the result as JSON
 
@@ -188,10 +190,12 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
   if (!(scale > 0 && scale <= 10)) throw new Error(`--scale: "${values.scale}" is not a number above 0 and up to 10`);
   const isComplete = values.only === undefined && values.programs === undefined && !values.hard;
   const hasGuide =
-    bench === 'sizing' || (isComplete && (bench === undefined || bench === 'storm' || bench === 'faults'));
+    bench === 'company' ||
+    bench === 'sizing' ||
+    (isComplete && (bench === undefined || bench === 'storm' || bench === 'faults'));
   if (values.write && !hasGuide)
     throw new Error(
-      '--write works only for the complete comparison, the complete tables of storms and faults, and sizing',
+      '--write works only for the complete comparison, the complete tables of storms and faults, company, and sizing',
     );
   return {
     bench: bench ?? null,

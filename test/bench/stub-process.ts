@@ -1,3 +1,4 @@
+import { sleep } from '../support/wait-for';
 import { HelperProcess } from './helper-process';
 
 /** What the stub received. */
@@ -10,7 +11,11 @@ export interface StubCounts {
   writes: number;
   /** How long after its evaluation time each query was received, ms. */
   delaysMs: number[];
+  /** The longest time that any rule went without an evaluation, including rules that are still waiting for one. */
+  longestGapMs: number;
 }
+
+export type StubCommand = 'take' | 'pause' | 'resume';
 
 /** The stub datasource, seen from the bench. */
 export class StubProcess {
@@ -28,6 +33,13 @@ export class StubProcess {
   /** What it received since the last `take`. */
   take(): Promise<StubCounts> {
     return this.helper.request('take');
+  }
+
+  /** Withholds the responses to all queries for a while, and resets the counts. Alerts and samples are still accepted. */
+  async pause(durationMs: number): Promise<void> {
+    await this.helper.request('pause');
+    await sleep(durationMs);
+    await this.helper.request('resume');
   }
 
   stop(): Promise<void> {

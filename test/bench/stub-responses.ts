@@ -7,8 +7,8 @@ const SERIES_QUERY = /series_(\d+)(?:\{rule="(\d+)"\})?(?: > 0\), "(\w+)", "(\d+
 /** Two answers for each rule, so that values change with every evaluation. */
 const answers = new Map<string, [string, string]>();
 
-/** Returns the response to a query, and the number of rules that are joined in it. */
-export function answerQuery(expression: string): { answer: Buffer; rules: number } {
+/** Returns the response to a query, and the IDs of the rules that are joined in it. */
+export function answerQuery(expression: string): { answer: Buffer; rules: string[] } {
   const rules = [...expression.matchAll(SERIES_QUERY)];
   const series = rules.map(([key, count, rule = '', mark = 'rule', number = rule]) => {
     const marks = { rule, [mark]: number };
@@ -18,7 +18,7 @@ export function answerQuery(expression: string): { answer: Buffer; rules: number
   });
   const result = series.filter((text) => text !== '').join(',');
   const answer = Buffer.from(`{"status":"success","data":{"resultType":"vector","result":[${result}]}}`);
-  return { answer, rules: rules.length };
+  return { answer, rules: rules.map((match) => match[2] ?? '') };
 }
 
 function render(count: number, marks: Readonly<Record<string, string>>, value: number): string {

@@ -2,6 +2,7 @@ import { Alertmanager } from '../support/alertmanager';
 import { childCpuSeconds, type MemoryUse } from '../support/process-usage';
 import { type RunningProcess } from '../support/process';
 import { startOwnRedis } from '../support/redis';
+import { type TempDirectory } from '../support/temp-directory';
 import { startNotifier } from '../support/tocsin';
 import { type BenchOptions } from './options';
 import { findAlertmanager } from './programs';
@@ -29,7 +30,8 @@ export interface Server {
 /** A kind of server. Each measurement starts a new one. */
 export interface Target {
   readonly name: string;
-  start(config: string): Promise<Server>;
+  /** Starts a server with `alertmanager.yml` and `data/` in the directory, which is deleted when the server stops. */
+  start(config: string, directory?: TempDirectory): Promise<Server>;
 }
 
 /** What Tocsin's and Alertmanager's test helpers have in common. */
@@ -40,7 +42,7 @@ const NO_MEMORY: MemoryUse = { rssBytes: 0, peakBytes: 0 };
 /** `tocsin notifier` with its state on disk. Unlike `tocsin standalone`, it does only Alertmanager's job. */
 export const TOCSIN: Target = {
   name: 'tocsin',
-  start: async (config) => toServer(await startNotifier({ config })),
+  start: async (config, directory) => toServer(await startNotifier({ config, ...(directory && { directory }) })),
 };
 
 /** Returns Tocsin first, then the peer if the options ask for it. */
@@ -54,22 +56,25 @@ export function targets(options: BenchOptions): Target[] {
 export function createAlertmanagerTarget(options: BenchOptions): Target {
   return {
     name: 'alertmanager',
-    start: async (config) => toServer(await Alertmanager.start(config, [], findAlertmanager(options))),
+    start: async (config, directory) =>
+      toServer(await Alertmanager.start(config, [], findAlertmanager(options), {}, directory)),
   };
 }
 
 /** Returns `tocsin notifier` with a Redis of its own. */
 export function createRedisTarget({ aof }: BenchOptions): Target {
-  return { name: 'tocsin+redis', start: (config) => startWithRedis(config, aof) };
+  return { name: 'tocsin+redis', start: (config, directory) => startWithRedis(config, aof, directory) };
 }
 
-async function startWithRedis(config: string, hasAppendOnlyFile: boolean): Promise<Server> {
+async function startWithRedis(config: string, hasAppendOnlyFile: boolean, directory?: TempDirectory): Promise<Server> {
   const redis = await startOwnRedis(['--appendonly', hasAppendOnlyFile ? 'yes' : 'no']);
   const redisProcess = redis.process!;
-  const notifier = await startNotifier({ config, redis }).catch(async (error: unknown) => {
-    await redis.stop();
-    throw error;
-  });
+  const notifier = await startNotifier({ config, redis, ...(directory && { directory }) }).catch(
+    async (error: unknown) => {
+      await redis.stop();
+      throw error;
+    },
+  );
   return {
     ...toServer(notifier),
     // Redis rewrites its append-only file in a child process.

@@ -28,8 +28,8 @@ export class Alertmanager {
     flags: readonly string[] = [],
     program = COMMAND,
     env: Readonly<Record<string, string>> = {},
+    directory = new TempDirectory(),
   ): Promise<Alertmanager> {
-    const directory = new TempDirectory();
     directory.write('alertmanager.yml', config);
     const peer = new Alertmanager(directory, flags, program, env);
     await peer.startProcess();

@@ -7,7 +7,7 @@ import { randomFrom } from '../../support/random';
 /** The number of teams at full size. */
 export const COMPANY_TEAMS = 300;
 
-const GROUPS_PER_TEAM = 10;
+export const GROUPS_PER_TEAM = 10;
 
 /** One in this many groups pages a person. The others go to a chat channel. */
 const GROUPS_PER_PAGING_GROUP = 143;

@@ -4,6 +4,7 @@ import { buildBatches, setEndsAt } from '../load';
 import { parseOptions } from '../options';
 import { drawChart } from './chart';
 import { measureInTurns } from './measure-in-turns';
+import { findRecovery } from './overload-workload';
 import { formatGoalsTable, formatGuideTable, formatTextTable } from './tables';
 import { type Contender, type MeasuredFigure, type Workload } from './workload';
 
@@ -62,6 +63,22 @@ describe('measureInTurns', () => {
     const { figures, failures } = await measureInTurns([workload], null, () => undefined);
     expect(Object.fromEntries(figures[0]!.samples)).toEqual({ peer: [1, 4, 5], tocsin: [2, 6] });
     expect(failures).toEqual(['ingest, run 2, Tocsin: crashed']);
+  });
+});
+
+describe('findRecovery', () => {
+  it.each([
+    ['finds the end of the last late evaluation', [30, 15, 10, 10], 100, 20_000],
+    ['waits for two intervals on schedule', [30, 10, 15, 10], 100, null],
+    ['rejects an evaluator that loses a little in each interval', [30, 11, 11, 11], 90, null],
+  ])('%s', (_name, gapsSeconds, evaluationsPerInterval, expectedMs) => {
+    const readings = gapsSeconds.map((gapSeconds, at) => ({
+      atMs: (at + 1) * 10_000,
+      evaluations: (at + 1) * evaluationsPerInterval,
+      cpuSeconds: 0,
+      longestGapMs: gapSeconds * 1_000,
+    }));
+    expect(findRecovery(readings, 100)?.atMs ?? null).toBe(expectedMs);
   });
 });
 

@@ -15,7 +15,7 @@ import { buildSilence } from '../silences';
 import { type Server, type Target } from '../target';
 import { type Contender, DEFAULT_RUNS, type Figure, type Workload } from './workload';
 
-type Targets = ReadonlyMap<Contender, Target>;
+export type Targets = ReadonlyMap<Contender, Target>;
 
 /** One first send and four re-sends. */
 const SENDS = 5;
@@ -141,7 +141,8 @@ async function timeIngest(server: Server, sender: Sender, count: number): Promis
   return seconds;
 }
 
-function createWorkload<Key extends string>(
+/** Returns a workload that takes the same measurement on each target. */
+export function createWorkload<Key extends string>(
   name: string,
   targets: Targets,
   figures: Readonly<Record<Key, Figure>>,

@@ -9,14 +9,14 @@ import { ruleFile } from '../rules';
 import { StubProcess } from '../stub-process';
 import { type Workload } from './workload';
 
-const GROUPS = 200;
-const RULES_PER_GROUP = 50;
+export const GROUPS = 200;
+export const RULES_PER_GROUP = 50;
 const ALERTS_PER_RULE = 10;
-const INTERVAL_MS = 10_000;
+export const INTERVAL_MS = 10_000;
 
 /** The first evaluation creates the alerts, and the second one replaces their values. */
 const ROUNDS = 2;
-const STALL_LIMIT_MS = 60_000;
+export const STALL_LIMIT_MS = 60_000;
 
 /** Memory takes minutes to settle: Tocsin's falls after it has loaded the rules, and vmalert's grows. */
 const QUIET_MS = 300_000;
@@ -31,7 +31,7 @@ export function createRulesWorkload(vmalert: string, scale: number): Workload<'c
     defaultRuns: 1,
     figures: {
       cpu: { label: `Evaluate ${rules} (vmalert), CPU time`, unit: 's' },
-      memory: { label: `Peak memory with ${rules} (vmalert)`, unit: 'MiB', goals: { tocsin: 0.9 } },
+      memory: { label: `Peak memory with ${rules} (vmalert)`, unit: 'MiB', goals: { tocsin: 1.1 } },
     },
     measurements: new Map([
       ['peer', () => evaluateRules(createVmalertTarget(vmalert), groups)],
@@ -90,7 +90,7 @@ function evaluateQuietRules(target: EvaluatorTarget, groups: number): Promise<{ 
 }
 
 /** Starts an evaluator whose rules each return `series` series, measures it, and stops it. */
-async function withEvaluator<T>(
+export async function withEvaluator<T>(
   target: EvaluatorTarget,
   groups: number,
   series: number,

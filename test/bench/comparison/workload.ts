@@ -7,7 +7,7 @@ export const DEFAULT_RUNS = 3;
 export interface Figure {
   readonly label: string;
   readonly unit: 's' | 'ms' | 'MiB';
-  /** The highest ratio to the peer that the project aims for. Only `--all` prints it. */
+  /** The highest ratio to the peer that the project aims for. Only `--all` and `company` print it. */
   readonly goals?: { readonly tocsin?: number; readonly redis?: number };
 }
 

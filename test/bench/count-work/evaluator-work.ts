@@ -84,7 +84,7 @@ class SteppedDatasource {
     if (parameters === null || !isQuery(request)) return void response.end();
     const { answer, rules } = answerQuery(parameters.get('query') ?? '');
     const respond = () => void response.writeHead(200, { 'content-type': 'application/json' }).end(answer);
-    if (rules > 0) this.held.push(respond);
+    if (rules.length > 0) this.held.push(respond);
     else respond();
   }
 }
