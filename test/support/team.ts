@@ -1,6 +1,6 @@
 import { appendFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { HttpPeer } from '@tocsin/http/testing/http-peer';
+import { HttpPeer, type ReceivedRequest } from '@tocsin/http/testing/http-peer';
 import { type ReceivedMail, SmtpPeer } from '@tocsin/notifier/receivers/integrations/email/testing/smtp-peer';
 import { NtfyServer, type PushedMessage } from './ntfy-server';
 import { type ProcessOptions, RunningProcess } from './process';
@@ -69,9 +69,9 @@ export class Terminal {
 }
 
 /**
- * A team's webhook, mail server, ntfy server, and Twilio account, with a list of what they should have received.
+ * A team's Slack, webhook, mail server, ntfy server, and Twilio account, with a list of what they should have received.
  *
- * Each notification is one line: `chat: firing DiskFull db1`, `ntfy alice, page: DiskFull`,
+ * Each notification is one line: `slack: TITLE`, `ntfy alice, page: TITLE`, `webhook: firing DiskFull`,
  * `email dba@example.org: [FIRING:1] DiskFull`, or `call +12025550123`.
  */
 export class Receivers {
@@ -79,6 +79,7 @@ export class Receivers {
   private tolerated: readonly string[] = [];
 
   private constructor(
+    readonly slack: HttpPeer,
     readonly webhook: WebhookSink,
     readonly smtp: SmtpPeer,
     readonly ntfy: NtfyServer,
@@ -89,11 +90,12 @@ export class Receivers {
   /** Starts the servers. `topics` are the ntfy topics to which the team subscribes. */
   static async start(topics: readonly string[]): Promise<Receivers> {
     const ntfy = await NtfyServer.start();
+    const slack = await HttpPeer.start((_, response) => response.end('ok'));
     const twilio = await HttpPeer.start((_, response) => response.end('{}'));
     const smtp = await SmtpPeer.start({
       onRcptTo: ({ address }, _, done) => done(address === DEAD_MAILBOX ? new Error('no such user') : undefined),
     });
-    return new Receivers(await WebhookSink.start(), smtp, ntfy, twilio, topics);
+    return new Receivers(slack, await WebhookSink.start(), smtp, ntfy, twilio, topics);
   }
 
   /**
@@ -130,6 +132,18 @@ export class Receivers {
     await this.expect(line);
   }
 
+  /** Makes Slack hold back its responses, runs `step` once a message is waiting for one, and then lets Slack respond. */
+  async stallSlack(step: () => Promise<unknown>): Promise<void> {
+    const { slack } = this;
+    const { answer } = slack;
+    const held: Parameters<typeof answer>[] = [];
+    slack.answer = (...exchange) => held.push(exchange);
+    await waitFor('a message in Slack', () => held.length > 0, PATIENCE);
+    await step();
+    slack.answer = answer;
+    for (const exchange of held) answer(...exchange);
+  }
+
   /** Returns the URL to which Twilio would post a key that is pressed during the latest call. */
   getKeyUrl(): string {
     const twiml = new URLSearchParams(this.twilio.requests.at(-1)?.body).get('Twiml') ?? '';
@@ -137,16 +151,14 @@ export class Receivers {
   }
 
   async stop(): Promise<void> {
-    await Promise.all([this.webhook.stop(), this.smtp.stop(), this.ntfy.stop(), this.twilio.stop()]);
+    await Promise.all([this.slack, this.webhook, this.smtp, this.ntfy, this.twilio].map((server) => server.stop()));
   }
 
   private async list(): Promise<string[]> {
     const pushes = await this.ntfy.listMessages(...this.topics);
     return [
-      ...this.webhook.arrivals.map((arrival) => {
-        const { receiver, groupLabels } = arrival.body;
-        return `${receiver}: ${gist(arrival)} ${groupLabels['instance'] ?? ''}`.trimEnd();
-      }),
+      ...this.slack.requests.map(describeSlackMessage),
+      ...this.webhook.arrivals.map((arrival) => `webhook: ${gist(arrival)}`),
       ...this.smtp.mails.map(describeEmail),
       ...pushes.map(describePush),
       ...this.twilio.requests.map(({ body }) => `call ${new URLSearchParams(body).get('To')}`),
@@ -154,17 +166,18 @@ export class Receivers {
   }
 }
 
+function describeSlackMessage({ body }: ReceivedRequest): string {
+  const { attachments } = JSON.parse(body) as { attachments: [{ title: string }] };
+  // Alertmanager's title ends with the values of all other labels.
+  return `slack: ${attachments[0].title.replace(/^(\[FIRING.*) \(.*/, '$1')}`;
+}
+
 function describeEmail({ to, parsed: { subject = '' } }: ReceivedMail): string {
   return `email ${to.join(', ')}: ${subject.split(' ', 2).join(' ')}`;
 }
 
 function describePush({ topic, priority = 3, title = '' }: PushedMessage): string {
-  // Keep the state and the name, without the severity and the target.
-  const subject = title
-    .replace(/^(?:Critical|Warning|Info): /, '')
-    .split(/ (?:on|in) /, 1)
-    .join('');
-  return `ntfy ${topic}, ${priority > 3 ? 'page' : 'update'}: ${subject}`;
+  return `ntfy ${topic}, ${priority > 3 ? 'page' : 'update'}: ${title}`;
 }
 
 /** Returns `lines` without one occurrence of each of `others`. */

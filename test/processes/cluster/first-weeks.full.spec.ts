@@ -7,6 +7,7 @@ import { RedisServer } from '@tocsin/state/testing/redis-server';
 import { afterAll, expect, it } from 'vitest';
 import { Exporter } from '../../support/exporter';
 import { FaultyProxy } from '../../support/faulty-proxy';
+import { toNodeSeries, toObjectSeries } from '../../support/kubernetes-series';
 import { MISSING_NTFY } from '../../support/ntfy-server';
 import type { RunningProcess } from '../../support/process';
 import { Started } from '../../support/started';
@@ -27,18 +28,25 @@ const PROMETHEUS =
 /** However long Redis takes to restart, no server may enter outage mode, in which notifications can be duplicated. */
 const OUTAGE_GRACE = '--redis.outage-grace=3m';
 
+const DATABASE_PODS = toObjectSeries('kube_statefulset_status_replicas_ready', { statefulset: 'postgres' });
+const REPLICA_PODS = toObjectSeries('kube_statefulset_status_replicas_ready', { statefulset: 'standby' });
+const MISSING_API_PODS = toObjectSeries('kube_deployment_status_replicas_unavailable', { deployment: 'api' });
+const DATABASE_DOWN = 'DatabaseDown on shop/postgres in eu';
+const REPLICA_DOWN = 'ReplicaDown on shop/standby in eu';
+
 const RULES = `
 groups:
   - name: team
     rules:
-      - { record: 'instance:load:ratio', expr: load / 4 }
+      - { record: 'instance:load:ratio', expr: node_load1 / 4 }
       - { alert: Watchdog, expr: vector(1) }
-      - { alert: DiskFull, expr: disk_full == 1, for: 4s }
+      - { alert: DiskFull, expr: disk_full == 1, for: 4s, annotations: { description: No space is left. } }
       - { alert: DiskSlow, expr: disk_full == 1, for: 1h }
-      - { alert: BackupFailed, expr: backup_failed == 1 }
+      - { alert: BackupFailed, expr: kube_job_failed == 1 }
+      - { alert: RolloutStuck, expr: kube_deployment_status_replicas_unavailable > 0 }
       - { alert: HighLoad, expr: 'instance:load:ratio > 1' }
-      - { alert: DatabaseDown, expr: database_up == 0, labels: { severity: critical } }
-      - { alert: ReplicaDown, expr: replica_up == 0, labels: { severity: critical } }
+      - { alert: DatabaseDown, expr: '${DATABASE_PODS} == 0', labels: { severity: critical } }
+      - { alert: ReplicaDown, expr: '${REPLICA_PODS} == 0', labels: { severity: critical } }
 `;
 
 const inDays = (days: number) => new Date(Date.now() + days * DAY_MS).toISOString();
@@ -134,7 +142,7 @@ class Team {
       `
 route:
   receiver: chat
-  group_by: [alertname, instance]
+  group_by: [alertname, node]
   group_wait: 2s
   group_interval: 4s
   routes:
@@ -142,7 +150,7 @@ route:
     - { matchers: [severity="critical"], receiver: db }
 receivers:
   - { name: blackhole }
-  - { name: chat, webhook_configs: [{ url: '${this.receivers.webhook.url}' }] }
+  - { name: chat, slack_configs: [{ api_url: '${this.receivers.slack.origin()}', send_resolved: true }] }
   - name: db
     webhook_configs: [{ url: '${this.receivers.webhook.url}' }]
     email_configs:
@@ -171,31 +179,31 @@ alerting:
     await this.serve('prometheus', PROMETHEUS);
     await terminal.run(`amtool --alertmanager.url=$TOCSIN_NOTIFIER_URL silence add BackupFailed -a ops -c OPS-1 -d 1d`);
 
-    metrics.set('backup_failed{instance="db1"}', 1);
-    metrics.set('database_up{instance="db1"}', 1);
-    metrics.set('disk_full{instance="db1"}', 1);
-    await this.receivers.expect('chat: firing DiskFull db1');
+    metrics.set(toObjectSeries('kube_job_failed', { job_name: 'backup-29451' }), 1);
+    metrics.set(DATABASE_PODS, 1);
+    this.setDiskFull('db1', 1);
+    await this.receivers.expect('slack: [FIRING:1] DiskFull db1');
   }
 
   /** shadow-mode.md */
   async tryShadow(): Promise<void> {
     const { terminal } = this;
     await this.serve('shadow', `tocsin shadow --alertmanager.url=${this.url('notifier1')} --interval=1s`);
-    this.metrics.set('disk_full{instance="db2"}', 1);
-    await this.receivers.expect('chat: firing DiskFull db2');
+    this.setDiskFull('db2', 1);
+    await this.receivers.expect('slack: [FIRING:1] DiskFull db2');
 
     await terminal.runUntil(
       `tocsin shadow report --notifier.url=${this.url('shadow')}`,
-      /^webhook +[1-9]\d* +[1-9]\d*$[^]*^Differences: 0$/m,
+      /^slack +[1-9]\d* +[1-9]\d*$[^]*^Differences: 0$/m,
     );
     await terminal.run('tocsin receivers test --config.file=alertmanager.yml chat');
-    await this.receivers.expect('chat: firing TocsinTest');
+    await this.receivers.expect('slack: TocsinTest on TEST');
     await this.stop('shadow');
   }
 
   /** migrating.md, prometheus.md, and high-availability.md */
   async cutOver(): Promise<void> {
-    const { terminal, metrics, addresses } = this;
+    const { terminal, addresses } = this;
     await terminal.run('tocsin check config alertmanager.yml');
     const listSilences = 'amtool --alertmanager.url=$TOCSIN_NOTIFIER_URL silence query';
     const silences = await terminal.run(listSilences);
@@ -205,12 +213,11 @@ alerting:
     await this.editPrometheus(`s/'${addresses.notifier1}'/&, '${addresses.notifier2}'/`);
     expect(await terminal.run(listSilences)).toContain(silences);
 
-    metrics.set('disk_full{instance="db3"}', 1);
-    await this.receivers.expect('chat: firing DiskFull db3');
+    await this.receivers.expect(this.setDiskFull('db3', 1));
+    expect(this.receivers.slack.requests.at(-1)?.body).toContain('No space is left.');
     await this.checkGraphsAndRules();
     // This alert is older than the import, so its notification also shows that the hold is over.
-    metrics.set('disk_full{instance="db2"}', 0);
-    await this.receivers.expect('chat: resolved DiskFull db2');
+    await this.receivers.expect(this.setDiskFull('db2', 0));
     await this.checkStatus();
   }
 
@@ -235,13 +242,12 @@ alerting:
 
     expect(await terminal.run('tocsin alert query', 1)).toContain('401');
     terminal.env['TOCSIN_HTTP_CONFIG_FILE'] = 'ops-http.yml';
-    this.metrics.set('disk_full{instance="db4"}', 1);
-    await this.receivers.expect('chat: firing DiskFull db4');
+    await this.receivers.expect(this.setDiskFull('db4', 1));
   }
 
   /** migrating-rules.md and high-availability.md */
   async moveRules(): Promise<void> {
-    const { terminal, metrics, receivers } = this;
+    const { terminal, receivers } = this;
     const datasource = `--datasource.url=${this.url('prometheus')}`;
     await terminal.run('tocsin check rules rules.yml');
     const replay = `tocsin rules replay --from=1h --dry-run --config.file=old-prometheus.yml ${datasource}`;
@@ -278,11 +284,10 @@ remote_write:
     await this.checkGraphsAndRules();
 
     // Prometheus fired this alert, and an evaluator resolves it.
-    metrics.set('disk_full{instance="db3"}', 0);
-    await receivers.expect('chat: resolved DiskFull db3');
+    await receivers.expect(this.setDiskFull('db3', 0));
 
     // This request is what Forget sends in the web UI.
-    const status = await terminal.runUntil('tocsin status', /\(prometheus\) +late/, 1);
+    const status = await this.checkStatus(/.*\(prometheus\) has stopped sending/);
     const sender = encodeURIComponent(/^(.+\(prometheus\)) +late/m.exec(status)?.[1] ?? '');
     await this.request('DELETE', `/api/tocsin/v1/senders/${sender}`);
     await this.checkStatus();
@@ -311,7 +316,7 @@ global:
 
     expect(await terminal.run('tocsin oncall')).toMatch(/primary.*alice/);
     await terminal.run('tocsin receivers test alice');
-    await receivers.expect('ntfy alice, page: TocsinTest', `call ${PHONES.alice}`);
+    await receivers.expect('ntfy alice, page: TocsinTest on TEST', `call ${PHONES.alice}`);
   }
 
   /** silences.md */
@@ -330,48 +335,53 @@ global:
     balancer.nextFault = () => (++requests === 1 ? 'response lost' : null);
     const curl = 'curl -fsS --retry 3 --retry-all-errors --max-time 30 -H "Authorization: Bearer $(cat ci.token)"';
     await terminal.run(`
-      jq -n '{matchers: [{name: "instance", value: "api1", isRegex: false}], createdBy: "ci", comment: "Release 2.4",
+      jq -n '{matchers: [{name: "deployment", value: "api", isRegex: false}], createdBy: "ci", comment: "Release 2.4",
         startsAt: (now | todate), endsAt: (now + 1800 | todate)}' > silence.json
       ${curl} ${balancer.url}/api/v2/silences -d @silence.json -o response.json \\
         -H 'Content-Type: application/json' -H 'Idempotency-Key: deploy-1043-attempt-1'
       jq -r .silenceID response.json > silence-id`);
 
-    metrics.set('disk_full{instance="api1"}', 1);
-    await terminal.runUntil('tocsin alert query --silenced instance=api1', /DiskFull/);
+    metrics.set(MISSING_API_PODS, 1);
+    await terminal.runUntil('tocsin alert query --silenced deployment=api', /RolloutStuck/);
     await receivers.expect();
     // If the retry had created a second silence, the alert would stay silenced.
     await terminal.run(`${curl} -X DELETE "${balancer.url}/api/v2/silence/$(cat silence-id)"`);
-    await receivers.expect('chat: firing DiskFull api1');
+    await receivers.expect('slack: RolloutStuck on shop/api in eu');
   }
 
   /** high-availability.md, shifts.md, paging.md, and reference/receivers/email.md */
   async liveThroughStorm(): Promise<void> {
     const { terminal, receivers, redis } = this;
     const firstWave = this.setLoad('a', 8);
-    this.metrics.set('database_up{instance="db1"}', 0);
-    const firstPages = ['db: firing DatabaseDown db1', 'ntfy alice, page: DatabaseDown', `call ${PHONES.alice}`];
+    this.metrics.set(DATABASE_PODS, 0);
+    const firstPages = [
+      'webhook: firing DatabaseDown',
+      `ntfy alice, page: Critical: ${DATABASE_DOWN}`,
+      `call ${PHONES.alice}`,
+    ];
     await receivers.expect(...firstWave, ...firstPages, `email ${MAILBOX}: [FIRING:1] DatabaseDown`);
     await this.waitForDeliveries();
     await terminal.runUntil('tocsin explain DatabaseDown', new RegExp(`did not accept\\s+${DEAD_MAILBOX}`));
+    await this.checkStatus();
 
-    // The chat stalls, so that the notifier dies while notifications are being sent. Those may arrive twice.
-    const stall = Promise.withResolvers<void>();
-    await receivers.webhook.behave({ kind: 'accept', after: stall.promise });
+    // Slack stalls, so that the notifier dies while notifications are being sent. Those may arrive twice.
     const secondWave = this.setLoad('b', 8);
-    await waitFor('the second wave', () => receivers.webhook.arrivals.some(({ status }) => status === null));
-    await this.servers.get('notifier1')?.kill();
-    stall.resolve();
+    await receivers.stallSlack(() => this.servers.get('notifier1')!.kill());
+    expect(await terminal.run('tocsin status', 1)).toContain(this.addresses.notifier1);
     terminal.env['TOCSIN_NOTIFIER_URL'] = this.url('notifier2');
     await receivers.allowRepeats(secondWave, async () => {
       await receivers.expect(...secondWave);
       await this.waitForDeliveries();
     });
+    const listMembers = `tocsin status -o json | jq -r '[.status, .members[].role] | join(" ")'`;
+    await terminal.runUntil(listMembers, /^ok notifier evaluator evaluator$/m);
 
     redis.signal('SIGTERM');
     const thirdWave = this.setLoad('c', 8);
-    await terminal.runUntil('tocsin status', /Redis/, 1);
+    await this.checkStatus(/Redis is unavailable/);
     await redis.restart();
     await receivers.expect(...thirdWave);
+    await this.checkStatus();
 
     // This request is what Swap sends in the web UI.
     const given = { schedule: 'primary', person: 'dave', insteadOf: 'alice', until: inDays(1), by: 'alice' };
@@ -383,7 +393,7 @@ global:
     expect(overrides.match(/\w+ instead of \w+/g)?.sort()).toEqual(['alice instead of dave', 'dave instead of alice']);
     await receivers.expect(
       'ntfy dave, update: On call for primary',
-      'ntfy dave, page: DatabaseDown',
+      `ntfy dave, page: Critical: ${DATABASE_DOWN}`,
       `call ${PHONES.dave}`,
     );
 
@@ -392,8 +402,8 @@ global:
     const reply = await fetch(keyUrl, { method: 'POST', body: new URLSearchParams({ Digits: '1' }) });
     expect(await reply.text()).toContain('Acknowledged by dave');
     await receivers.expect(
-      'ntfy alice, update: Acknowledged: DatabaseDown',
-      'ntfy dave, update: Acknowledged: DatabaseDown',
+      `ntfy alice, update: Acknowledged: ${DATABASE_DOWN}`,
+      `ntfy dave, update: Acknowledged: ${DATABASE_DOWN}`,
       `email ${MAILBOX}: [ACKNOWLEDGED] DatabaseDown`,
     );
 
@@ -422,7 +432,7 @@ global:
 
   /** high-availability.md */
   async loseWayOut(): Promise<void> {
-    const { terminal, metrics, receivers, redis, proxies } = this;
+    const { metrics, receivers, redis, proxies } = this;
     await this.waitForDeliveries();
     // One notifier may take all the notifications, so the proxy that denies requests is the one that is used first.
     let broken: Notifier | undefined;
@@ -434,30 +444,31 @@ global:
     }
     redis.signal('SIGTERM');
     const wave = this.setLoad('d', 8);
-    metrics.set('replica_up{instance="db2"}', 0);
-    await terminal.runUntil('tocsin status', /Redis/, 1);
+    metrics.set(REPLICA_PODS, 0);
+    await this.checkStatus(/Redis is unavailable/);
     await redis.restart();
 
     // Carol is the next step of the policy, and must not be paged.
-    const failing = `TocsinInstanceFailing ${hostname()}`;
-    await receivers.expectEventually(`chat: firing ${failing}`, async () => {
+    const failing = `TocsinInstanceFailing on ${hostname()} notifier`;
+    await receivers.expectEventually(`slack: Warning: ${failing}`, async () => {
       await receivers.expect(
         ...wave,
-        ...['db: firing ReplicaDown db2', `email ${MAILBOX}: [FIRING:1] ReplicaDown`],
-        ...['ntfy dave, page: ReplicaDown', `call ${PHONES.dave}`],
+        ...['webhook: firing ReplicaDown', `email ${MAILBOX}: [FIRING:1] ReplicaDown`],
+        ...[`ntfy dave, page: Critical: ${REPLICA_DOWN}`, `call ${PHONES.dave}`],
       );
-      metrics.set('replica_up{instance="db2"}', 1);
+      metrics.set(REPLICA_PODS, 1);
       await receivers.expect(
         ...this.setLoad('d', 0),
-        ...['db: resolved ReplicaDown db2', `email ${MAILBOX}: [RESOLVED] ReplicaDown`],
-        'ntfy dave, update: Resolved: ReplicaDown',
+        ...['webhook: resolved ReplicaDown', `email ${MAILBOX}: [RESOLVED] ReplicaDown`],
+        `ntfy dave, update: Resolved: ${REPLICA_DOWN}`,
       );
     });
-    await terminal.runUntil('tocsin status', /The notifier on .* can't notify/, 1);
+    const status = await this.checkStatus(/The notifier on .* can't notify.*403/);
+    expect(status).toContain(`(${this.addresses[broken!]}) can't notify`);
 
     proxies[broken!].nextFault = () => null;
     await this.startNotifier(broken!);
-    await receivers.expect(`chat: resolved ${failing}`);
+    await receivers.expect(`slack: Resolved: ${failing}`);
     await this.checkStatus();
   }
 
@@ -483,15 +494,13 @@ global:
     expect(await terminal.run('tocsin audit')).toContain('override.create');
     await receivers.expect(...this.setLoad('a', 8));
 
-    metrics.set('database_up{instance="db1"}', 1);
-    metrics.set('disk_full{instance="db1"}', 0);
-    metrics.set('disk_full{instance="db4"}', 0);
-    metrics.set('disk_full{instance="api1"}', 0);
+    metrics.set(DATABASE_PODS, 1);
+    metrics.set(MISSING_API_PODS, 0);
     await receivers.expect(
       ...this.setLoad('a', 0),
-      ...['chat: resolved DiskFull db1', 'chat: resolved DiskFull db4', 'chat: resolved DiskFull api1'],
-      ...['db: resolved DatabaseDown db1', `email ${MAILBOX}: [RESOLVED] DatabaseDown`],
-      ...['ntfy alice, update: Resolved: DatabaseDown', 'ntfy dave, update: Resolved: DatabaseDown'],
+      ...[this.setDiskFull('db1', 0), this.setDiskFull('db4', 0), 'slack: Resolved: RolloutStuck on shop/api in eu'],
+      ...['webhook: resolved DatabaseDown', `email ${MAILBOX}: [RESOLVED] DatabaseDown`],
+      ...[`ntfy alice, update: Resolved: ${DATABASE_DOWN}`, `ntfy dave, update: Resolved: ${DATABASE_DOWN}`],
     );
     await this.checkStatus();
     await this.stop('notifier2');
@@ -499,11 +508,17 @@ global:
     expect(this.servers.get('notifier2')?.output).not.toContain('level=ERROR');
   }
 
+  /** Fills or frees a node's disk, and returns the notification that follows from Tocsin. */
+  private setDiskFull(node: string, value: 0 | 1): string {
+    this.metrics.set(toNodeSeries('disk_full', node, { device: '/dev/sdb1', mountpoint: '/var' }), value);
+    return `slack: ${value > 0 ? '' : 'Resolved: '}DiskFull on ${node} /var in eu`;
+  }
+
   /** Sets the load of a wave's hosts, and returns the notifications that follow. The first host is in a silenced rack. */
   private setLoad(wave: string, load: number): string[] {
     const hosts = Array.from({ length: HOSTS_PER_WAVE }, (_, at) => `${wave}${at}`);
-    hosts.forEach((host, at) => this.metrics.set(`load{instance="${host}",rack="${at === 0 ? 'r7' : 'r1'}"}`, load));
-    return hosts.slice(1).map((host) => `chat: ${load > 0 ? 'firing' : 'resolved'} HighLoad ${host}`);
+    hosts.forEach((host, at) => this.metrics.set(toNodeSeries('node_load1', host, { rack: `r${7 + at}` }), load));
+    return hosts.slice(1).map((host) => `slack: ${load > 0 ? '' : 'Resolved: '}HighLoad on ${host} in eu`);
   }
 
   /** Sends an API request with the terminal's notifier and login, and returns the body of the response. */
@@ -529,7 +544,7 @@ global:
 
   /** Checks that the notifier gets a pending alert, and the values of the web UI's graph, from its `--evaluator.url`. */
   private async checkGraphsAndRules(): Promise<void> {
-    await this.terminal.runUntil('tocsin explain DiskSlow instance=db1', /pending/);
+    await this.terminal.runUntil('tocsin explain DiskSlow node=db1', /pending/);
     const end = Math.floor(Date.now() / 1_000);
     const range = `query=disk_full&start=${end - 60}&end=${end}&step=2`;
     expect(await this.request('GET', `/api/tocsin/v1/metrics/query_range?${range}`)).toMatch(
@@ -537,8 +552,10 @@ global:
     );
   }
 
-  private async checkStatus(): Promise<void> {
-    await this.terminal.runUntil('tocsin status', /^Monitoring is working/);
+  /** Waits until `tocsin status` fails with this problem and no other, or else until it passes. Returns its output. */
+  private checkStatus(problem?: RegExp): Promise<string> {
+    if (problem === undefined) return this.terminal.runUntil('tocsin status', /^Monitoring is working/);
+    return this.terminal.runUntil('tocsin status', new RegExp(`^.*\\n- ${problem.source}.*\\n\\n`), 1);
   }
 
   /** Edits Prometheus's own configuration with a `sed` script, and reloads it. */
