@@ -102,7 +102,7 @@ describe.skipIf(isLeftOut)(`on a Debian without Node.js${missing && ` (needs ${m
         tar -xf /packages/tocsin-*-linux-*.tar.gz
         cd tocsin-*
         ./tocsin standalone --config.file=examples/quickstart/alertmanager.yml &
-        until ./tocsin rules list > /dev/null 2>&1; do kill -0 $!; sleep 0.2; done
+        until ./tocsin rules list --evaluator.url=http://127.0.0.1:8880 > /dev/null 2>&1; do kill -0 $!; sleep 0.2; done
         bin/node /mnt/write.mjs`,
         directory.path,
       );
@@ -158,7 +158,7 @@ describe.skipIf(isLeftOut)(`on a Debian without Node.js${missing && ` (needs ${m
       sed -i 's/^#TOCSIN_NOTIFIER_URL/TOCSIN_NOTIFIER_URL/' /etc/default/tocsin-evaluator
       systemctl start tocsin-notifier tocsin-evaluator
       send Fourth
-      until tocsin rules list; do sleep 0.2; done
+      until tocsin rules list --evaluator.url=http://127.0.0.1:8880; do sleep 0.2; done
       journalctl --output=cat --unit='tocsin*'
       systemctl is-active tocsin || true
       dpkg --remove tocsin
