@@ -1,4 +1,5 @@
 import type { AuditEntries } from '@tocsin/api/access';
+import type { TimelinePage } from '@tocsin/api/timeline';
 import { type LogFields, nullLog } from '@tocsin/common/log/log';
 import { readRequest } from '@tocsin/remote-write/testing/remote-store';
 import { afterEach, describe, expect, it } from 'vitest';
@@ -8,6 +9,7 @@ import { Started } from '../support/started';
 import { waitFor } from '../support/wait-for';
 import { type Answers, readAnswers } from '../saved-state/answers';
 import { SLACK_ANSWER } from '../saved-state/fake-receivers';
+import { fetchJson, fillHistory, readHistory, waitForBlocks } from '../saved-state/history';
 import { RELEASES } from '../saved-state/releases';
 import { type Mode, SavedState } from '../saved-state/saved-state';
 import { alertOf, IDEMPOTENCY_HEADER, seriesOf, silenceOf } from '../saved-state/scenario';
@@ -113,6 +115,22 @@ describe.each(inAllModes(RELEASES))('state of release %s, %s', (version, mode) =
     const notifier = await state.startNotifier();
     const evaluator = await state.startEvaluator(null);
     expectLoaded(await readAnswers(notifier, evaluator), state.answers);
+  });
+
+  it('keeps its history, and finds an alert in it, once it is sealed', async () => {
+    const state = await SavedState.load(started, version, mode);
+    const url = await state.startNotifier();
+    const { audit } = await readHistory(url);
+    expect(audit).not.toEqual([]);
+    await fillHistory(url);
+    await waitForBlocks(url);
+
+    const sealed = await readHistory(url);
+    expect(sealed.timeline).toEqual(expect.arrayContaining(state.answers.timeline.map(toExpectedItem)));
+    expect(sealed.audit).toEqual(expect.arrayContaining([...audit]));
+    const query = 'kind=received&filter={alertname="Imported"}';
+    const { events } = await fetchJson<TimelinePage>(`${url}/api/tocsin/v1/timeline?${query}`);
+    expect(events).toHaveLength(1);
   });
 
   it('leads to exactly the notifications that are still due', async () => {

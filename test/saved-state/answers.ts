@@ -1,4 +1,5 @@
 import type { FiringGroups } from '@tocsin/api/acknowledgements';
+import { fetchJson, readHistory } from './history';
 
 /** What the APIs of a running Tocsin say about its state, without what changes by itself. */
 export interface Answers {
@@ -13,6 +14,8 @@ export interface Answers {
   /** When a silence last matched, by its id. */
   readonly silenceMatches: Readonly<Record<string, string>>;
   readonly timeline: readonly { readonly id: string }[];
+  /** Recorded from 0.7.0 on. */
+  readonly audit?: readonly unknown[];
   readonly overrides: readonly unknown[];
   /** Alerts of rules, firing and pending. */
   readonly rules: readonly RuleAlert[];
@@ -26,8 +29,8 @@ export interface RuleAlert {
 }
 
 export async function readAnswers(notifierUrl: string, evaluatorUrl: string): Promise<Answers> {
-  const notifier = (path: string) => get(`${notifierUrl}${path}`);
-  const rules = (await get(`${evaluatorUrl}/api/v1/alerts`)) as { data: { alerts: RuleAlert[] } };
+  const notifier = (path: string) => fetchJson(`${notifierUrl}${path}`);
+  const rules = (await fetchJson(`${evaluatorUrl}/api/v1/alerts`)) as { data: { alerts: RuleAlert[] } };
   return {
     recordedAtMs: Date.now(),
     alerts: (await notifier('/api/v2/alerts')) as unknown[],
@@ -38,14 +41,8 @@ export async function readAnswers(notifierUrl: string, evaluatorUrl: string): Pr
       (await notifier('/api/tocsin/v1/failed-notifications')) as { failedNotifications: { id: string }[] }
     ).failedNotifications,
     silenceMatches: (await notifier('/api/tocsin/v1/silence-matches')) as Record<string, string>,
-    timeline: ((await notifier('/api/tocsin/v1/timeline?limit=1000')) as { events: { id: string }[] }).events,
+    ...(await readHistory(notifierUrl)),
     overrides: ((await notifier('/api/tocsin/v1/overrides')) as { overrides: unknown[] }).overrides,
     rules: rules.data.alerts,
   };
-}
-
-async function get(url: string): Promise<unknown> {
-  const response = await fetch(url);
-  if (!response.ok) throw new Error(`GET ${url}: ${response.status} ${await response.text()}`);
-  return response.json();
 }

@@ -15,6 +15,7 @@ import { TempDirectory } from '../support/temp-directory';
 import { waitFor } from '../support/wait-for';
 import { type Answers, readAnswers } from './answers';
 import { FakeReceivers } from './fake-receivers';
+import { fillHistory, waitForBlocks } from './history';
 import { saveKeys } from './redis-keys-file';
 import {
   ALERTMANAGER_CONFIG,
@@ -90,10 +91,10 @@ class Recording {
     await this.failDeliveries();
     const answers = await this.answers();
     await running.stop(30_000);
-    writeFileSync(
-      `${this.folder}/state.sqlite.gz`,
-      gzipSync(readFileSync(this.temp.file('data/state.sqlite')), { level: 9 }),
-    );
+    for (const name of ['state.sqlite', 'history.sqlite']) {
+      const content = readFileSync(this.temp.file(`data/${name}`));
+      writeFileSync(`${this.folder}/${name}.gz`, gzipSync(content, { level: 9 }));
+    }
     return { ...answers, recordedAtMs: Date.now() };
   }
 
@@ -154,7 +155,7 @@ class Recording {
     await peer.stop();
   }
 
-  /** Creates the silences and the override, and waits for the end of the hold after the import. */
+  /** Creates the silences, the override, and sealed history, and waits for the end of the hold after the import. */
   private async prepare(): Promise<void> {
     const expired = await this.silence({ alertname: 'Expired' }, 0, HOUR_MS);
     await this.request('DELETE', `/api/v2/silence/${expired}?changedBy=somebody`);
@@ -169,6 +170,8 @@ class Recording {
 
     // Known to Alertmanager's notification log: not notified again.
     await postAlerts(this.notifierUrl, [alertOf('Imported', 'a')]);
+    await fillHistory(this.notifierUrl);
+    await waitForBlocks(this.notifierUrl);
     // The other alerts began before the import too, so the hold would delay their notifications.
     await sleep(IMPORT_HOLD_MS);
   }

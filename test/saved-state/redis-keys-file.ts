@@ -1,4 +1,8 @@
+import { isUtf8 } from 'node:buffer';
 import { type Redis } from 'ioredis';
+
+/** A field name or value of a stream. Those of sealed history are binary. */
+type StreamField = string | { readonly base64: string };
 
 /** One key: readable, and loadable into every Redis or Valkey. */
 interface SavedKey {
@@ -9,7 +13,7 @@ interface SavedKey {
     | { readonly type: 'string'; readonly text: string }
     | { readonly type: 'list' | 'set'; readonly items: readonly string[] }
     | { readonly type: 'hash' | 'zset'; readonly pairs: readonly (readonly [string, string])[] }
-    | { readonly type: 'stream'; readonly entries: readonly (readonly [id: string, fields: readonly string[]])[] };
+    | { readonly type: 'stream'; readonly entries: readonly (readonly [id: string, fields: readonly StreamField[]])[] };
 }
 
 /** Stands for the prefix of the installation in saved keys and values. */
@@ -51,8 +55,10 @@ async function read(redis: Redis, key: string): Promise<SavedKey['value'] | null
       const flat = await redis.zrange(key, 0, '-1', 'WITHSCORES');
       return { type, pairs: flat.flatMap((member, at) => (at % 2 === 0 ? [[member, flat[at + 1] ?? '0']] : [])) };
     }
-    case 'stream':
-      return { type, entries: await redis.xrange(key, '-', '+') };
+    case 'stream': {
+      const entries = await redis.xrangeBuffer(key, '-', '+');
+      return { type, entries: entries.map(([id, fields]) => [id.toString(), fields.map(encodeField)]) };
+    }
     case 'none':
       return null;
     default:
@@ -78,6 +84,14 @@ async function write(redis: Redis, key: string, value: SavedKey['value']): Promi
       for (const [member, score] of value.pairs) await redis.zadd(key, score, member);
       break;
     case 'stream':
-      for (const [id, fields] of value.entries) await redis.xadd(key, id, ...fields);
+      for (const [id, fields] of value.entries) await redis.xadd(key, id, ...fields.map(decodeField));
   }
+}
+
+function encodeField(bytes: Buffer): StreamField {
+  return isUtf8(bytes) ? bytes.toString() : { base64: bytes.toString('base64') };
+}
+
+function decodeField(field: StreamField): string | Buffer {
+  return typeof field === 'string' ? field : Buffer.from(field.base64, 'base64');
 }

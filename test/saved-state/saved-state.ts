@@ -1,4 +1,5 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { type Log, nullLog } from '@tocsin/common/log/log';
 import { startEvaluator } from '@tocsin/evaluator/main';
@@ -41,6 +42,8 @@ const ADDED_FIELDS: ReadonlySet<string> = new Set([
   'progress',
   'hasNoStepsLeft',
   'downSinceMs',
+  // How `saveKeys` writes a block of history.
+  'base64',
   // The request that a program did not accept.
   ...['groupId', 'request', 'body', 'totalBytes', 'isTruncated', 'isRedacted'],
   // The keys in that request's body, which is stored as text.
@@ -194,7 +197,9 @@ interface Place {
 
 function restoreFolder(storagePath: string, version: string): Place {
   mkdirSync(storagePath, { recursive: true });
-  writeFileSync(`${storagePath}/state.sqlite`, gunzipSync(readFileSync(`${FOLDER}/${version}/state.sqlite.gz`)));
+  for (const file of globSync(`${FOLDER}/${version}/*.sqlite.gz`)) {
+    writeFileSync(`${storagePath}/${basename(file, '.gz')}`, gunzipSync(readFileSync(file)));
+  }
   const values = async () => {
     const { tables } = loadState(storagePath, false, nullLog);
     return [...tables.values()].flatMap((rows) => [...rows.values()]).join('\n');

@@ -1,5 +1,6 @@
 import { globSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { fillHistory, type History, readHistory, waitForBlocks } from '../../saved-state/history';
 import { silenceOf } from '../../saved-state/scenario';
 import { getAlerts, postAlerts } from '../../support/alertmanager-api';
 import { anAlert, toResolved } from '../../support/alerts';
@@ -80,6 +81,13 @@ async function expectNotifiedOnce(firing: readonly string[], resolved: readonly 
   );
 }
 
+/** Checks that a notifier has each event and audit entry of an earlier history exactly once, and in the same order. */
+async function expectHistoryKept({ timeline, audit }: History, { url }: Tocsin): Promise<void> {
+  const current = await readHistory(url);
+  expect(current.timeline.slice(-timeline.length)).toMatchObject(timeline);
+  expect(current.audit.slice(-audit.length)).toMatchObject(audit);
+}
+
 /** Runs a command of a program, and returns what it printed. Fails the test unless the command succeeds. */
 async function run(program: string, ...args: string[]): Promise<string> {
   const running = await RunningProcess.spawn({ command: program, args, env: { REDIS_URL: '' } });
@@ -106,7 +114,7 @@ describe.skipIf(LAST_RELEASE === null)(`with the last release, ${release}`, () =
 
   beforeAll(() => {
     directory = new TempDirectory();
-    released = buildRelease(LAST_RELEASE!, directory);
+    if (!released) released = buildRelease(LAST_RELEASE!, directory);
   }, BUILD_LIMIT_MS);
   afterAll(() => directory.stop());
 
@@ -155,6 +163,8 @@ describe.skipIf(LAST_RELEASE === null)(`with the last release, ${release}`, () =
     await waitFor('both notifications', () => sink.accepted.length === 2);
     // A shutdown waits until the deliveries are recorded, so the backup has them.
     await old.replaceBy(released);
+    const { audit } = await readHistory(old.url);
+    expect(audit).toMatchObject([{ action: 'silence.create' }]);
     const restored = await started.add(new TempDirectory());
     const backup = restored.file('tocsin.backup');
     await run(released, 'backup', backup, `--notifier.url=${old.url}`);
@@ -167,6 +177,7 @@ describe.skipIf(LAST_RELEASE === null)(`with the last release, ${release}`, () =
     await run(PROGRAM, 'restore', backup, ...flags);
     const current = await started.add(startNotifier({ config, directory: restored, ...(redis && { redis }) }));
     expect(await getAlerts(current.url)).toHaveLength(2);
+    expect((await readHistory(current.url)).audit).toContainEqual(audit[0]);
     await postAlerts(current.url, alerts);
     await expectSilenced('silenced', current);
     await resolve('resolving', current);
@@ -207,8 +218,10 @@ ${steps.map((name, at) => `      - { after: ${at * 5}s, notify: [receiver: ${nam
       const firing = new Set(['before', 'retried', 'escalating']);
       datasource.setResults(() => [...firing].map((group) => ({ labels: { group }, value: 1 })));
       const ruleFile = directory.write('upgrade-rules.yml', RULES);
-      const old = { redis, program: released, startLimitMs: 120_000 };
-      const notifier = { ...old, config, flags: ['--web.external-url=http://tocsin.example.org'] };
+      // Otherwise, a retry would link to whichever processes last had the alert, and another body gets another key.
+      const flags = ['--web.external-url=http://tocsin.example.org'];
+      const old = { redis, program: released, startLimitMs: 120_000, flags };
+      const notifier = { ...old, config };
       const evaluator = { ...old, ruleFile, datasourceUrl: datasource.url };
       const cluster = {
         notifier1: await started.add(startNotifier(notifier)),
@@ -247,6 +260,7 @@ ${steps.map((name, at) => `      - { after: ${at * 5}s, notify: [receiver: ${nam
       expect(listSteps('firing')).toEqual(steps.slice(0, listSteps('firing').length).sort());
       expect(listSteps('resolved')).toEqual(listSteps('firing'));
       expect(tickets.accepted.map((arrival) => gist(arrival))).toEqual(['firing Down']);
+      for (const { body } of tickets.arrivals) expect(body).toEqual(tickets.arrivals[0]?.body);
       expect(new Set(tickets.arrivals.map(({ idempotencyKey }) => idempotencyKey)).size).toBe(1);
     },
   );
@@ -258,8 +272,11 @@ ${steps.map((name, at) => `      - { after: ${at * 5}s, notify: [receiver: ${nam
     const b = await started.add(startNotifier({ config, redis, program: released }));
     await fire('old', a, b);
     await silence('silenced-by-old', b);
+    await fillHistory(b.url);
+    const history = await readHistory(b.url);
 
     await a.replaceBy(PROGRAM);
+    await waitForBlocks(a.url);
     await fire('new-and-old', a, b);
     await fire('only-old', b);
     await expectSilenced('silenced-by-old', a);
@@ -270,6 +287,7 @@ ${steps.map((name, at) => `      - { after: ${at * 5}s, notify: [receiver: ${nam
     await b.replaceBy(PROGRAM);
     await fire('new', a, b);
     await resolve('new-and-old', a, b);
+    await expectHistoryKept(history, b);
 
     await a.replaceBy(released);
     await resolve('new', b);
@@ -323,13 +341,16 @@ escalation_policies:
     await expectNotifiedOnce([], ['rule']);
   });
 
-  it('one process is upgraded on the same directory, and rolled back', async () => {
+  it('one process is upgraded on the same directory, rolled back, and upgraded again', async () => {
     await startSink();
     const tocsin = await started.add(startStandalone({ config, program: released }));
     await fire('old', tocsin);
     await silence('silenced-by-old', tocsin);
+    await fillHistory(tocsin.url);
+    const history = await readHistory(tocsin.url);
 
     await tocsin.replaceBy(PROGRAM);
+    await waitForBlocks(tocsin.url);
     await expectSilenced('silenced-by-old', tocsin);
     await fire('new', tocsin);
     await silence('silenced-by-new', tocsin);
@@ -338,6 +359,9 @@ escalation_policies:
     await expectSilenced('silenced-by-old', tocsin);
     await expectSilenced('silenced-by-new', tocsin);
     await resolve('old', tocsin);
+
+    await tocsin.replaceBy(PROGRAM);
+    await expectHistoryKept(history, tocsin);
     await expectNotifiedOnce(['new'], ['old']);
   });
 });
