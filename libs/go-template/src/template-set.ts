@@ -103,6 +103,17 @@ export class TemplateSet {
   }
 }
 
+/**
+ * Returns the names of the templates that a file defines, or the file's own name if it is a single template. Empty
+ * templates are left out, because they replace nothing. A file with a syntax error defines none.
+ */
+export function listDefinedNames(fileName: string, text: string): string[] {
+  const parsed = parse(fileName, text, () => true);
+  if (!parsed.ok) return [];
+  const names = [...parsed.trees].filter(([, tree]) => !isEmptyTree(tree)).map(([name]) => name);
+  return names.length > 1 ? names.filter((name) => name !== fileName) : names;
+}
+
 /** A template compiled for a set. */
 export class Template {
   private escaped: Escaped | null | undefined;

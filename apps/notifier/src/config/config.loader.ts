@@ -18,7 +18,7 @@ import { lintSchedules } from './lint-schedules';
 import { lintTemplates } from './lint-templates';
 import type { NotifierConfig } from './notifier-config';
 import type { ConfigFile } from './notifier-config.schema';
-import { lintTemplateFiles } from './template-files.loader';
+import { lintRedefinedTemplates, lintTemplateFiles } from './template-files.loader';
 
 /** The result of loading a configuration: the compiled configuration with its warnings, or its errors. */
 export type LoadedConfig =
@@ -156,6 +156,7 @@ async function readTexts(text: string, directory: string, options: ConfigOptions
   const lint = [
     ...config.lint,
     ...missing.findings,
+    ...(await runInSlices(lintRedefinedTemplates(opened.files, document, directory))),
     ...lintTemplates(config, document, !missing.explainsUndefined && !isPart),
     ...lintAddresses(config, document),
     ...(isPart ? [] : lintNoIntegrations(config, document)),

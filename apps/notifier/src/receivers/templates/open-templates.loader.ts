@@ -5,9 +5,10 @@ import { machineClock } from '@tocsin/common/time/clock';
 import { isBadPattern } from '@tocsin/config/file-pattern';
 import { globFiles } from '@tocsin/config/file-pattern.loader';
 import { readTextFile } from '@tocsin/config/text-file.loader';
+import { listDefinedNames } from '@tocsin/go-template/template-set';
 import type { Failures, Result } from '@tocsin/go/failure';
 import { GoTemplates, NO_HANDLEBARS } from './go-templates';
-import type { TemplateLibrary } from './templates';
+import type { TemplateLanguage, TemplateLibrary } from './templates';
 
 /** A template file that one of the `templates` patterns matched. */
 export interface TemplateFile {
@@ -90,6 +91,12 @@ export async function buildTemplates(
     errors.push(...hbsFiles.flatMap(({ at, name, text }) => errorAt(at, loaded.syntaxError(text, name))));
   }
   return errors.length > 0 ? { ok: false, errors } : { ok: true, templates: { go, handlebars }, files };
+}
+
+/** Returns the names of the templates that a file defines in one language. Each language has its own names. */
+export function listTemplateNames({ name, text }: TemplateFile, language: TemplateLanguage): string[] {
+  if (HANDLEBARS.test(name)) return language === 'handlebars' ? [name.replace(HANDLEBARS, '')] : [];
+  return language === 'go' ? listDefinedNames(name, text) : [];
 }
 
 /** Returns the library with Handlebars loaded, even if the configuration doesn't use it. */
