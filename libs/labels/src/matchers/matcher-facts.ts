@@ -41,9 +41,11 @@ export class MatcherFacts {
     });
   }
 
-  /** Returns sample labels, with one possible value for each label whose values can be listed. */
+  /** Returns sample labels. Each has a possible value if those can be listed, and otherwise its required prefix. */
   example(): Labels {
-    return createLabels(Array.from(this.labels, ([name, { possible }]) => [name, possible?.[0] ?? '']));
+    return createLabels(
+      Array.from(this.labels, ([name, { own, possible }]) => [name, possible?.[0] ?? findLongestPrefix(own)]),
+    );
   }
 }
 
@@ -71,6 +73,14 @@ function possibleValues(own: readonly Matcher[]): readonly string[] | null {
     return candidates.filter((candidate) => own.every((matcher) => matcher.matches(candidate)));
   }
   return null;
+}
+
+function findLongestPrefix(own: readonly Matcher[]): string {
+  let longest = '';
+  for (const { op, regex } of own) {
+    if (op === '=~' && regex && regex.prefix.length > longest.length) longest = regex.prefix;
+  }
+  return longest;
 }
 
 /** Whether the opposite of a matcher is among `own`: `=~"x"` and `!~"x"`. */

@@ -4,11 +4,14 @@ import type { Matcher } from './matcher';
 
 /**
  * An index over many matcher lists, such as those of routes, that finds the lists that may match a label set without
- * testing them all. A list with a matcher such as `team="db"` is indexed under that label and value.
+ * testing them all. A list with a matcher such as `team="db"` is indexed under that label and value, and
+ * one with `pod=~"db-.*"` under that label and prefix.
  */
 export class MatcherLookup {
   /** The indexes of the matcher lists that require a label value, in ascending order, by label name and value. */
   private readonly byLabel = new Map<string, Map<string, number[]>>();
+  /** The same for lists that require a prefix, by label name, length of the prefix, and prefix. */
+  private readonly byPrefix = new Map<string, Map<number, Map<string, number[]>>>();
   /** The indexes of the matcher lists that require no specific value, and so are candidates for every label set. */
   private readonly others: number[] = [];
 
@@ -17,7 +20,7 @@ export class MatcherLookup {
     for (const [position, list] of lists.entries()) {
       const condition = mostSelective(list, uses);
       if (condition === null) this.others.push(position);
-      else for (const value of condition.values) this.positions(condition.name, value).push(position);
+      else for (const value of condition.values) this.positions(condition, value).push(position);
     }
   }
 
@@ -28,11 +31,23 @@ export class MatcherLookup {
       const positions = byValue.get(labelValue(labels, name) ?? '');
       if (positions !== undefined) found.push(positions);
     }
+    for (const [name, byLength] of this.byPrefix) {
+      const value = labelValue(labels, name) ?? '';
+      for (const [length, byText] of byLength) {
+        const positions = byText.get(value.slice(0, length));
+        if (positions !== undefined) found.push(positions);
+      }
+    }
     // Each list is stored once, so there are no duplicates.
     return found.length > 1 ? found.flat().sort((a, b) => a - b) : (found[0] ?? NONE);
   }
 
-  private positions(name: string, value: string): number[] {
+  private positions({ name, isPrefix }: Condition, value: string): number[] {
+    if (isPrefix) {
+      const byLength = getOrAdd(this.byPrefix, name, () => new Map<number, Map<string, number[]>>());
+      const byText = getOrAdd(byLength, value.length, () => new Map<string, number[]>());
+      return getOrAdd(byText, value, () => []);
+    }
     const byValue = getOrAdd(this.byLabel, name, () => new Map<string, number[]>());
     return getOrAdd(byValue, value, () => []);
   }
@@ -40,15 +55,18 @@ export class MatcherLookup {
 
 const NONE: readonly number[] = [];
 
-/** A label and all values that satisfy its matcher. */
+/** A label and all values that satisfy its matcher, or the one prefix that they all have. */
 interface Condition {
   readonly name: string;
   readonly values: readonly string[];
+  readonly isPrefix: boolean;
 }
 
 function toCondition({ name, op, value, regex }: Matcher): Condition | null {
-  if (op === '=') return { name, values: [value] };
-  return op === '=~' && regex?.literals ? { name, values: [...regex.literals] } : null;
+  if (op === '=') return { name, values: [value], isPrefix: false };
+  if (op !== '=~' || !regex) return null;
+  if (regex.literals) return { name, values: [...regex.literals], isPrefix: false };
+  return regex.prefix === '' ? null : { name, values: [regex.prefix], isPrefix: true };
 }
 
 /** Counts the matcher lists that require each label value. A rarely required value makes a better index key. */
