@@ -191,8 +191,8 @@ describe('NotifierMetrics', () => {
     it('are updated at each scrape', async () => {
       let active = 1;
       metrics.observeState({
-        alerts: () => ({ active, suppressed: 2 }),
-        alertsByGroup: () => [],
+        alerts: async () => ({ active, suppressed: 2 }),
+        alertsByGroup: async () => [],
         groups: () => 3,
         replicaPosition: () => 4,
         instances: () => null,
@@ -216,8 +216,8 @@ describe('NotifierMetrics', () => {
         details: { config: name === 'c' ? '2' : '1' },
       }));
       metrics.observeState({
-        alerts: () => ({ active: 0, suppressed: 0 }),
-        alertsByGroup: () => [],
+        alerts: async () => ({ active: 0, suppressed: 0 }),
+        alertsByGroup: async () => [],
         groups: () => 0,
         replicaPosition: () => 0,
         instances: () => ({ self: live[1]!, live: () => live }),
@@ -244,8 +244,8 @@ describe('NotifierMetrics', () => {
       metrics.alertLimited('DiskFull');
       metrics.decided(webhook, 'first notification');
       metrics.observeState({
-        alerts: () => ({ active: 1, suppressed: 0 }),
-        alertsByGroup: () => [{ groupKey: '{}:{}', active: 1, suppressed: 2 }],
+        alerts: async () => ({ active: 1, suppressed: 0 }),
+        alertsByGroup: async () => [{ groupKey: '{}:{}', active: 1, suppressed: 2 }],
         groups: () => 1,
         replicaPosition: () => 0,
         instances: () => null,

@@ -43,7 +43,7 @@ describe('acknowledgementsMetrics', () => {
   it('are exported from the start', async () => {
     const registry = new MetricsRegistry(false);
     const metrics = new AcknowledgementsMetrics(registry);
-    metrics.observe(() => 3);
+    metrics.observe(async () => 3);
     metrics.changed('acknowledged');
     const lines = (await registry.metrics()).split('\n').filter((line) => /^tocsin_/.test(line));
     expect(lines).toEqual([

@@ -64,8 +64,8 @@ export class AcknowledgementsMetrics {
   }
 
   /** Calls `count` at each scrape. */
-  observe(count: () => number): void {
-    this.registry.beforeScrape(() => this.metrics.groups.set(count()));
+  observe(count: () => Promise<number>): void {
+    this.registry.beforeScrape(async () => this.metrics.groups.set(await count()));
   }
 
   changed(action: 'acknowledged' | 'unacknowledged'): void {
