@@ -152,12 +152,12 @@ export class DeliveryGate {
    */
   capacity(limits: DeliveryLimits, nowMs: number, freeRequests = Infinity): GateCapacity {
     this.shiftWaits(nowMs);
-    const found = this.find(limits, nowMs, freeRequests);
+    const { max, retryAtMs } = this.find(limits, nowMs, freeRequests);
     const isEmpty = this.bucket !== null && countWholeTokens(this.bucket) === 0;
     const isRateLimited = isEmpty && !this.wasEmpty;
     this.wasEmpty = isEmpty;
-    this.isCallerWaiting ||= found.max === 0;
-    return { ...found, isRateLimited };
+    this.isCallerWaiting ||= max === 0;
+    return { max, retryAtMs, isRateLimited };
   }
 
   /** Admits one delivery. The caller must call `leave` for it. */

@@ -54,11 +54,10 @@ export class DeliveryGates {
   }
 
   /** Returns how many deliveries each integration can take now. Integrations at their limit are left out. */
-  capacities(): PartitionCapacity[] {
+  capacities(integrations = this.active.integrations.all()): PartitionCapacity[] {
     const nowMs = this.clock.nowMs();
     const capacities: PartitionCapacity[] = [];
-    const integrations = this.active.integrations.all();
-    if (this.gates.size > integrations.length) this.deleteUnused();
+    if (this.gates.size > this.active.integrations.all().length) this.deleteUnused();
     const freeRequests = Math.floor(this.memory.heapLimitBytes / HEAP_BYTES_PER_REQUEST) - this.running;
     for (const integration of integrations) {
       const { key } = integration;

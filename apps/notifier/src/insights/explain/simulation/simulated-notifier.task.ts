@@ -2,10 +2,11 @@ import { getOrAdd } from '@tocsin/common/collections';
 import { nullLog } from '@tocsin/common/log/log';
 import type { BuildInfo } from '@tocsin/common/metrics/build-info';
 import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
+import { ascending } from '@tocsin/common/order';
 import { ProgressCheck } from '@tocsin/common/time/progress';
 import { SimulatedClock } from '@tocsin/common/time/simulated-clock';
 import { MemoryStore } from '@tocsin/state/disk/disk-table';
-import { type Claim, LEASE_MS } from '@tocsin/state/due-queue/due-queue';
+import { type Claim, LEASE_MS, type PartitionCapacity } from '@tocsin/state/due-queue/due-queue';
 import type { LeasedClaim } from '@tocsin/state/due-queue/due-runner';
 import type { NotifierConfig } from '../../../config/notifier-config';
 import type { FlushReports } from '../../../dispatch/flush/flush-report.service';
@@ -65,6 +66,7 @@ export class SimulatedNotifier {
   private readonly pipeline: SimulatedPipeline;
   /** Stays empty without an observer, so that every flush runs. */
   private readonly idleGroups: IdleGroups;
+  private readonly positionsByIntegration: ReadonlyMap<Integration, number>;
   private readonly notifications: SimulatedNotification[] = [];
   private readonly events: TimelineEvent[] = [];
   private readonly states = new EventStates();
@@ -101,6 +103,7 @@ export class SimulatedNotifier {
     });
     const { active, alertStore, suppression, gates } = this.pipeline;
     this.idleGroups = new IdleGroups(active, alertStore.alerts, suppression);
+    this.positionsByIntegration = new Map(active.integrations.all().map((integration, at) => [integration, at]));
     gates.onCapacity((atMs) => {
       this.capacityAtMs = Math.min(this.capacityAtMs, atMs);
     });
@@ -234,8 +237,11 @@ export class SimulatedNotifier {
   }
 
   private async deliver(): Promise<void> {
-    const { deliveryQueue, gates, deliverer } = this.pipeline;
-    const partitions = gates.capacities().map(({ partition, max }) => ({ partition, max: Math.min(max, MAX_CLAIMS) }));
+    const { deliveryQueue, deliverer } = this.pipeline;
+    const partitions = this.listCapacities().map(({ partition, max }) => ({
+      partition,
+      max: Math.min(max, MAX_CLAIMS),
+    }));
     const { claims } = await deliveryQueue.claim(partitions, LEASE_MS);
     this.work += CLAIM_WORK * claims.length;
     if (claims.length > 0) await deliverer.deliver(claims.map(withLease));
@@ -243,13 +249,19 @@ export class SimulatedNotifier {
 
   /** Returns when the next delivery is due and its integration can take it, or Infinity if there is none. */
   private async findNextDeliveryMs(): Promise<number> {
-    const { deliveryQueue, gates } = this.pipeline;
-    // Asking every integration for its capacity is slow, and most of the time there is nothing to deliver.
+    const { deliveryQueue } = this.pipeline;
     if (deliveryQueue.nextDueMs === Infinity) return Infinity;
     this.capacityAtMs = Infinity;
-    const partitions = gates.capacities().map(({ partition }) => ({ partition, max: 0 }));
+    const partitions = this.listCapacities().map(({ partition }) => ({ partition, max: 0 }));
     const { nextDueMs } = await deliveryQueue.claim(partitions, LEASE_MS);
     return Math.min(this.capacityAtMs, nextDueMs ?? Infinity);
+  }
+
+  /** Returns the capacities of only the integrations that have deliveries, in the order of the configuration. */
+  private listCapacities(): PartitionCapacity[] {
+    const { deliveryQueue, gates, active } = this.pipeline;
+    const waiting = deliveryQueue.listPartitions().flatMap((key) => active.integrations.byKey(key) ?? []);
+    return gates.capacities(waiting.sort(ascending((one) => this.positionsByIntegration.get(one) ?? 0)));
   }
 
   private recordEvent(event: TimelineEvent): void {
