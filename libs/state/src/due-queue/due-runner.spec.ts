@@ -51,6 +51,19 @@ describe('DueRunner', () => {
     await clock.advance(0);
   };
 
+  it('starts a claim in every second, even if the previous claim ends in that second', async () => {
+    const startedMs: number[] = [];
+    queue.claim = async () => {
+      startedMs.push(clock.nowMs() - startMs);
+      await new Promise<void>((resolve) => clock.setTimer(2, resolve));
+      return { claims: [], nextDueMs: null };
+    };
+    await clock.advance(999);
+    start();
+    await clock.advance(1_500);
+    expect(startedMs).toEqual([999, 1_001, 2_000]);
+  });
+
   it('passes members to the handler at their due times, earliest first', async () => {
     await arm('later', 700);
     await arm('b', -1);

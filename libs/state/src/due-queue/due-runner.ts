@@ -141,13 +141,14 @@ export class DueRunner {
   private async claimDue(): Promise<number> {
     const { clock, mayClaim } = this.options;
     try {
+      const startMs = clock.nowMs();
       const isAllowed = mayClaim();
       const nextDueMs = isAllowed ? await this.claimAll() : Infinity;
       this.failures = 0;
       if (isAllowed) this.claimFailure.recovered('Due work is claimed again');
-      // Claim at least once a second, in case a notification about new work was lost.
-      const nowMs = clock.nowMs();
-      return Math.min(nextDueMs, nowMs + getMsUntilNextSecond(nowMs));
+      // Start a claim in every second, in case a wake-up was lost. The clock may have been set back in the meantime.
+      const sinceMs = Math.min(startMs, clock.nowMs());
+      return Math.min(nextDueMs, sinceMs + getMsUntilNextSecond(sinceMs));
     } catch (error) {
       this.claimFailure.failed('Could not claim due work', error);
       this.failures++;
@@ -167,7 +168,8 @@ export class DueRunner {
       await this.active.renewIfOverdue();
       const partitions = this.options
         .partitions(this.load)
-        .flatMap(({ partition, max }) => (max > 0 ? [{ partition, max: Math.min(max, MAX_CLAIMS) }] : []));
+        .filter(({ max }) => max > 0)
+        .map(({ partition, max }) => ({ partition, max: Math.min(max, MAX_CLAIMS) }));
       this.isFull = partitions.length === 0;
       if (this.isFull) return Infinity;
       const requestedAtMs = clock.nowMs();

@@ -46,8 +46,24 @@ describe('RedisDueQueue', () => {
     await other.arm([{ partition: 'p2999', id: 'x', dueMs: clock.nowMs(), mode: 'keep' }]);
     await armed;
     expect((await queue.claim(capacities, 4_000)).claims).toMatchObject([{ partition: 'p2999', id: 'x' }]);
-    expect(keyCount()).toBeLessThan(600);
+    expect(keyCount()).toBe(3);
     await queue.stop();
+  });
+
+  it('finds the work of another instance within three seconds among 600 partitions if the wake-up is lost', async () => {
+    const clock = new FakeClock();
+    // Neither queue is started, so no wake-up arrives.
+    const open = () => new RedisDueQueue({ queue: 'q', redis: redis.connect(), keys: redis.keys, clock });
+    const [queue, other] = [open(), open()];
+    const capacities = Array.from({ length: 600 }, (_, index) => ({ partition: `p${index}`, max: 1 }));
+    await queue.claim(capacities, 4_000);
+    await other.arm(capacities.map(({ partition }) => ({ partition, id: 'x', dueMs: clock.nowMs(), mode: 'keep' })));
+    const counts: number[] = [];
+    for (let step = 0; step < 6; step++) {
+      await clock.advance(500);
+      counts.push((await queue.claim(capacities, 4_000)).claims.length);
+    }
+    expect(counts).toEqual([0, 256, 0, 256, 0, 88]);
   });
 
   it('wakes the other instances when it puts a member back as it was', async () => {

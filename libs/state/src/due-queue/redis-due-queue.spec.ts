@@ -18,18 +18,25 @@ describe('FirstDueTimes', () => {
     times.add(last, 100);
   });
 
-  it('selects partitions in which something is due, and some others in turn', () => {
-    const { asked, othersDueMs } = times.select(partitions, 99);
-    expect([asked.length, othersDueMs]).toEqual([MAX_POLLED_PARTITIONS, 100]);
-    const selected = select(100);
-    expect(selected).toHaveLength(MAX_POLLED_PARTITIONS + 1);
-    expect(selected).toContain(last);
-    expect(select(100)).not.toContain(last);
+  it('selects only partitions in which something is due until the next second', () => {
+    expect(times.select(partitions, 99)).toEqual({ asked: [], othersDueMs: 100 });
+    expect(select(100)).toEqual([last]);
+    expect(select(999)).toEqual([]);
+    expect(select(1_000)).toHaveLength(MAX_POLLED_PARTITIONS);
   });
 
-  it('selects each partition after some claims, in case a message was lost', () => {
-    const seen = new Set(Array.from({ length: 10 }, () => select(1)).flat());
-    expect(seen.size).toBe(partitions.length);
+  it.each([1_000, 50])(
+    'polls each partition in turn with a claim every %i ms, in case a message was lost',
+    (stepMs) => {
+      select(100);
+      const polled = Array.from({ length: 10_000 / stepMs }, (_, step) => select(1_000 + step * stepMs)).flat();
+      expect([polled.length, new Set(polled).size]).toEqual([partitions.length, partitions.length]);
+    },
+  );
+
+  it('keeps polling after the clock was set back', () => {
+    select(3_600_000);
+    expect(select(5_000)).toHaveLength(MAX_POLLED_PARTITIONS);
   });
 
   it('selects a partition to which work was added, also during a claim', () => {

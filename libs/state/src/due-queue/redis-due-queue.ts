@@ -104,11 +104,18 @@ export class RedisDueQueue implements DueQueue {
     if (arms.length === 0) return;
     const { keys, args } = toArmArgs(this.options.keys, this.options.queue, arms);
     await this.run(armDue, keys, [this.now(), ...args]);
+    this.armed(arms);
+  }
+
+  /** Notes entries that a Lua command has scheduled, so that the next claim finds them even if the wake-up is lost. */
+  armed(arms: readonly Arm[]): void {
+    for (const { partition, dueMs } of arms) this.firstDue.add(partition, dueMs);
   }
 
   async claim(capacities: readonly PartitionCapacity[], leaseMs: number): Promise<ClaimResult> {
     if (capacities.length === 0) return { claims: [], nextDueMs: null };
     const { asked, othersDueMs } = this.firstDue.select(capacities, this.now());
+    if (asked.length === 0) return { claims: [], nextDueMs: othersDueMs === Infinity ? null : othersDueMs };
     const keys = [this.counterKey, ...this.partitionKeys(asked.map(({ partition }) => partition))];
     const reply = await this.run(claimDue, keys, [this.now(), leaseMs, ...asked.map(({ max }) => max)]).catch(
       (error) => {
@@ -285,22 +292,26 @@ function completionResult(code: number): CompletionResult {
   return code === 0 ? 'done' : 'changed';
 }
 
-/**
- * The number of partitions that each poll of the queue checks round-robin, even if nothing is known to be due in them.
- */
+/** The number of partitions that are checked each second, round-robin, even if nothing is known to be due in them. */
 export const MAX_POLLED_PARTITIONS = 256;
 
 /**
  * A cache of when each partition next has work, so that a claim can skip idle partitions. Each integration has its own
  * partition, and most are idle.
  *
- * Pub/sub messages about new work can be lost, so each claim also polls some idle partitions round-robin. Only one
- * claim may run at a time.
+ * Pub/sub messages about new work can be lost, so the first claim of each second also polls some idle partitions.
+ * `DueRunner` claims at the start of every second. Only one claim may run at a time.
  */
 export class FirstDueTimes {
-  /** The earliest known due time of each partition. Nothing is due earlier, unless a pub/sub message was lost. */
-  private dueMs = new Map<string, number>();
+  /**
+   * `dueMs` is the earliest known due time. Nothing is due earlier, unless a pub/sub message was lost. `round` is the
+   * number of the last claim that had room for the partition.
+   */
+  private readonly knownByPartition = new Map<string, { dueMs: number; round: number }>();
+  private round = 0;
   private turn = 0;
+  /** The second of the last poll, since the epoch. */
+  private polledSecond: number | null = null;
 
   /**
    * Selects the partitions to query. Afterward, call `add` for each one that isn't empty, or `forget` if the query
@@ -309,15 +320,18 @@ export class FirstDueTimes {
   select(partitions: readonly PartitionCapacity[], nowMs: number): { asked: PartitionCapacity[]; othersDueMs: number } {
     const { length } = partitions;
     const first = this.turn % Math.max(length, 1);
-    this.turn = first + MAX_POLLED_PARTITIONS;
-    const before = this.dueMs;
-    this.dueMs = new Map();
+    // A queue with one partition, such as that of the flushes, has nothing worth skipping.
+    const polled = this.startPoll(nowMs) || length === 1 ? MAX_POLLED_PARTITIONS : 0;
+    if (polled > 0) this.turn = first + polled;
+    const lastRound = this.round++;
     let othersDueMs = Infinity;
     const asked = partitions.filter(({ partition }, index) => {
-      const knownMs = before.get(partition) ?? -Infinity;
-      const isAsked = knownMs <= nowMs || (index - first + length) % length < MAX_POLLED_PARTITIONS;
-      this.dueMs.set(partition, isAsked ? Infinity : knownMs);
-      if (!isAsked) othersDueMs = Math.min(othersDueMs, knownMs);
+      const known = getOrAdd(this.knownByPartition, partition, () => ({ dueMs: -Infinity, round: lastRound }));
+      const mayBeDue = known.dueMs <= nowMs || known.round !== lastRound;
+      const isAsked = mayBeDue || (index - first + length) % length < polled;
+      known.round = this.round;
+      if (isAsked) known.dueMs = Infinity;
+      else othersDueMs = Math.min(othersDueMs, known.dueMs);
       return isAsked;
     });
     return { asked, othersDueMs };
@@ -325,13 +339,24 @@ export class FirstDueTimes {
 
   /** Records that an entry of the partition becomes available at `dueMs`. */
   add(partition: string, dueMs: number): void {
-    const knownMs = this.dueMs.get(partition);
-    if (knownMs !== undefined && dueMs < knownMs) this.dueMs.set(partition, dueMs);
+    const known = this.knownByPartition.get(partition);
+    if (known !== undefined && dueMs < known.dueMs) known.dueMs = dueMs;
   }
 
   /** Clears the cache, so that the next claim queries all partitions. */
   forget(): void {
-    this.dueMs = new Map();
+    this.knownByPartition.clear();
+  }
+
+  /** Returns true once in each second, and then drops the partitions that are no longer claimed. */
+  private startPoll(nowMs: number): boolean {
+    const second = Math.floor(nowMs / 1_000);
+    if (second === this.polledSecond) return false;
+    this.polledSecond = second;
+    for (const [partition, { round }] of this.knownByPartition) {
+      if (round !== this.round) this.knownByPartition.delete(partition);
+    }
+    return true;
   }
 }
 

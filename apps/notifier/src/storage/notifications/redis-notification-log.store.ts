@@ -45,8 +45,8 @@ const CHECKED_ENTRIES = 32;
 /** The dependencies and settings of `RedisNotificationLog`. */
 interface RedisNotificationLogOptions extends RedisSource {
   clock: Clock;
-  /** The flush and delivery queues, which must be told when a write releases the lease on one of their entries. */
-  queues: Readonly<Record<Fence['queue'], Pick<RedisDueQueue, 'completed'>>>;
+  /** The flush and delivery queues, which must be told when a write schedules or releases one of their entries. */
+  queues: Readonly<Record<Fence['queue'], Pick<RedisDueQueue, 'armed' | 'completed'>>>;
   /** The longest time that records of empty groups are kept; see `NotificationLog.expire`. Unlimited by default. */
   retentionMs?: number;
 }
@@ -196,6 +196,7 @@ export class RedisNotificationLog implements NotificationLog, FailedNotification
         ...part.flatMap(({ records }) => records),
       ],
     );
+    queues.deliveries.armed(arms);
     const replies = reply as (number | string)[];
     return part.map(({ write: { fence } }, index) => {
       if (fence !== null) queues[fence.queue].completed(fence.claim, replies[2 * index + 1]);
