@@ -113,7 +113,7 @@ function checkInAmtool(paths: readonly string[]): ReadonlyMap<string, string> {
 function original(text: string): string {
   const checked = runToCompletion(checkConfig(text, 'fallback'));
   if (!checked.ok) throw new Error(checked.findings.map(({ message }) => message).join());
-  return printConfig(checked.file, 'alertmanager');
+  return runToCompletion(printConfig(checked.file, 'alertmanager'));
 }
 
 /** The last line of files that Alertmanager 0.25 reads differently contains the reason. Version 0.34 reads them like

@@ -134,14 +134,14 @@ describe('the on-call file', () => {
     expect(bob?.integrations[0]?.config.limits.attemptTimeoutMs).toBe(3_000);
   });
 
-  it('leaves only the names of people in the configuration for the clients of Alertmanager', () => {
-    const original = configOf(FILE).original();
+  it('leaves only the names of people in the configuration for the clients of Alertmanager', async () => {
+    const original = await configOf(FILE).original();
     expect(original).toContain('- name: alice\n- name: bob\n');
     expect(original).not.toMatch(/escalation_policies|schedules|buttons|_token/);
   });
 
-  it('is part of the configuration that the status API shows, which can be read again', () => {
-    const shown = configOf(FILE).printed();
+  it('is part of the configuration that the status API shows, which can be read again', async () => {
+    const shown = await configOf(FILE).printed();
     const checked = runToCompletion(checkConfig(shown, 'fallback'));
     if (!checked.ok) throw new Error(checked.findings.map((finding) => formatFinding('shown', finding)).join('\n'));
     const again = compileConfig(checked.file, shown);
@@ -151,8 +151,8 @@ describe('the on-call file', () => {
     expect(Object.keys(again.buttons)).toEqual(['slack', 'telegram']);
   });
 
-  it('shows how button presses arrive, without the app-level token', () => {
-    const shown = configOf('buttons: {slack: {app_level_token: xapp-1}, telegram: {polling: true}}').printed();
+  it('shows how button presses arrive, without the app-level token', async () => {
+    const shown = await configOf('buttons: {slack: {app_level_token: xapp-1}, telegram: {polling: true}}').printed();
     expect(shown).toContain('buttons:\n  slack:\n    app_level_token: <secret>\n  telegram:\n    polling: true\n');
   });
 

@@ -154,7 +154,7 @@ escalation_policies: {a: {steps: [{notify: [schedule: db]}]}}`;
     expect(webhooksOf(b)[0]?.httpConfig.headers['X-Team']?.files).toEqual([`${folder}/good/header`]);
     expect(webhooksOf(b)[0]?.urlFile).toBe('url');
     const { original } = await good('every-field');
-    expect(original()).toContain(`templates:\n- ${folder}/good/*.tmpl\n- /etc/templates/*.tmpl\n`);
+    expect(await original()).toContain(`templates:\n- ${folder}/good/*.tmpl\n- /etc/templates/*.tmpl\n`);
   });
 
   it('supports anchors, and booleans and numbers of YAML 1.1', async () => {
@@ -191,7 +191,7 @@ receivers:
     if (!loaded.ok) throw new Error(formatFindings('', loaded.findings));
     const { receivers, original, lint } = loaded.config;
     expect(receivers[0]?.integrations).toMatchObject([{ config: { channel: '#team' } }]);
-    const shown = original() + JSON.stringify([lint, loaded.config]);
+    const shown = (await original()) + JSON.stringify([lint, loaded.config]);
     expect(shown).toContain('#team');
     expect(shown).not.toContain('canary');
   });

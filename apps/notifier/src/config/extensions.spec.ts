@@ -81,7 +81,7 @@ receivers:
   });
 
   it('may be empty, and may use aliases', () => {
-    expect(printConfig(fileOf('# nothing'))).toBe(printConfig(fileOf('')));
+    expect(runToCompletion(printConfig(fileOf('# nothing')))).toBe(runToCompletion(printConfig(fileOf(''))));
     const { receivers } = fileOf(
       'global: {delivery: &d {timeout: 3s}}\nreceivers: [{name: team, slack_configs: {delivery: *d}}]',
     );
@@ -89,7 +89,9 @@ receivers:
   });
 
   it('is part of the configuration that the status API shows', () => {
-    expect(printConfig(fileOf('routes: [{receiver: night, on_muted: close}]'))).toContain('on_muted: close');
+    expect(runToCompletion(printConfig(fileOf('routes: [{receiver: night, on_muted: close}]')))).toContain(
+      'on_muted: close',
+    );
   });
 
   it.each([

@@ -50,7 +50,7 @@ describe('a setting that does not fit alertmanager.yml', () => {
     const config = await readAsServer(files);
     expect(config.lint.filter(({ code }) => code === 'setting-ignored')).toMatchObject([finding]);
     // Commands such as `tocsin routes` read the printed configuration, and they are strict.
-    expect(await readConfig(config.printed(), '.', { matcherMode: 'fallback' })).toMatchObject({ ok: true });
+    expect(await readConfig(await config.printed(), '.', { matcherMode: 'fallback' })).toMatchObject({ ok: true });
   });
 
   it('gives the time of a step without recipients to the next step', async () => {

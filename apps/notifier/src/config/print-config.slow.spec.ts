@@ -16,7 +16,7 @@ function read(text: string): ConfigFile {
 }
 
 function print(file: ConfigFile): string {
-  return printConfig(file);
+  return runToCompletion(printConfig(file));
 }
 
 function original(name: string): string {
@@ -24,6 +24,20 @@ function original(name: string): string {
 }
 
 describe('printConfig', () => {
+  it.each(['tocsin', 'alertmanager'] as const)('can pause at each nested route and each receiver for %s', (reader) => {
+    const receivers = Array.from({ length: 100 }, (_, index) => ({ name: `r${index}` }));
+    const routes = receivers.map(({ name }) => ({ receiver: name }));
+    const file = read(JSON.stringify({ route: { receiver: 'r0', routes: [{ routes }] }, receivers }));
+    expect([...printConfig(file, reader)].length).toBeGreaterThan(200);
+  });
+
+  it.each(['a\n\nb', ' a\n b\n\n', 'a\n \n', '---\nb', '\n'])('keeps the text %j in nested routes', (text) => {
+    const labels = { text };
+    const route = { receiver: 'a', labels, routes: [{ labels, routes: [{ labels }, { labels }] }] };
+    const file = read(JSON.stringify({ route, receivers: [{ name: 'a' }] }));
+    expect(read(print(file)).route).toEqual(file.route);
+  });
+
   it('shows defaults', () => {
     expect(original('minimal')).toBe(`global:
   resolve_timeout: 5m
@@ -220,7 +234,7 @@ ${tocsin(`  ntfy_configs: [topic: a]
 schedules: {db: {rotations: [{people: [a], start: 2026-01-05}]}}
 escalation_policies: {a: {steps: [{notify: [schedule: db]}]}}
 buttons: {slack: {secret: a}}`)}`;
-    expect(printConfig(read(file((text) => text)), 'alertmanager')).toBe(print(read(file(() => ''))));
+    expect(runToCompletion(printConfig(read(file((text) => text)), 'alertmanager'))).toBe(print(read(file(() => ''))));
   });
 
   it('shows the public URL of Slack, without which Alertmanager rejects update_message', () => {

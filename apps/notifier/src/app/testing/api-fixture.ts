@@ -112,7 +112,12 @@ export class ApiFixture {
   }
 
   private module(log: Log) {
-    const config = aNotifierConfig({ routes, receivers, printed: () => 'route: {}\n', original: () => 'route: {}\n' });
+    const config = aNotifierConfig({
+      routes,
+      receivers,
+      printed: async () => 'route: {}\n',
+      original: async () => 'route: {}\n',
+    });
     return ApiV2Module.forRoot({
       clock: this.clock,
       log,

@@ -33,9 +33,9 @@ export class ConfigController {
     summary: 'Returns the running configuration, without secrets',
     response: 'RunningConfig',
   })
-  get(): RunningConfig {
+  async get(): Promise<RunningConfig> {
     const { printed, hash } = this.active.config;
-    return { config: printed(), hash: String(hash) };
+    return { config: await printed(), hash: String(hash) };
   }
 
   @Get('config/lint')

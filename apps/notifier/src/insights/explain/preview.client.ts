@@ -26,7 +26,7 @@ export class PreviewClient {
   async simulate(body: unknown, nowMs: number): Promise<SimulationResponse> {
     const { matcherMode } = this.parsing;
     const request = serializeBody(body);
-    const running = this.active.config.printed();
+    const running = await this.active.config.printed();
     return unwrapResult(await this.worker.run('simulate', { request, nowMs, running, matcherMode }), 'simulation');
   }
 

@@ -10,7 +10,7 @@ import { SimulateController } from './preview.controller';
 
 const startMs = Date.UTC(2026, 0, 5, 12);
 const running = 'route: {receiver: r, group_wait: 10s}\nreceivers: [{name: r, webhook_configs: [{url: <secret>}]}]\n';
-const config = aNotifierConfig({ printed: () => running });
+const config = aNotifierConfig({ printed: async () => running });
 const active = { config } as ActiveConfig;
 const preview = new PreviewClient(active, { matcherMode: 'fallback', log: nullLog });
 

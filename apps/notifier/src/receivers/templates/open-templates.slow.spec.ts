@@ -98,7 +98,7 @@ describe('openTemplates', () => {
 
   it('shows the template language in the effective configuration', async () => {
     const loaded = await load(config({}, { receiver: { template_language: 'handlebars' } }));
-    expect(loaded.ok && loaded.config.printed()).toContain('template_language: handlebars');
+    expect(loaded.ok && (await loaded.config.printed())).toContain('template_language: handlebars');
   });
 });
 
