@@ -93,7 +93,7 @@ export class SimulatedNotifier {
       clock: this.clock,
       config,
       integrations: createRecordingIntegrations(config, (...sent) => this.recordNotification(...sent)),
-      silences: new SilenceLookup(scenario.silences),
+      silences: new SilenceLookup(scenario.silences, scenario.startMs),
       // The pipeline's services require metrics. These are never exposed for scraping.
       metrics: new NotifierMetrics(new MetricsRegistry(false), UNKNOWN_BUILD),
       timeline: { record: (event) => this.recordEvent(event) },
