@@ -1,8 +1,9 @@
-import { afterEach, describe, expect, it } from 'vitest';
+import { RedisConnection } from '@tocsin/state/redis/redis-connection';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { postAlerts } from '../support/alertmanager-api';
 import { anAlert } from '../support/alerts';
 import { Started } from '../support/started';
-import { REDIS_USER, SimulatedCluster } from './support/simulated-cluster';
+import { SimulatedCluster } from './support/simulated-cluster';
 
 const started = new Started();
 afterEach(() => started.stopAll());
@@ -54,9 +55,10 @@ describe('a notifier with Redis and 600 receivers', () => {
   });
 
   it('takes at most a second for the flush and one for the delivery if every wake-up is lost', async () => {
+    const subscribe = vi.spyOn(RedisConnection.prototype, 'subscribe').mockResolvedValue();
+    onTestFinished(() => subscribe.mockRestore());
     const cluster = await startCluster(600);
-    await cluster.operator.acl('SETUSER', REDIS_USER, '-subscribe');
-    expect(await cluster.operator.client('KILL', 'TYPE', 'PUBSUB')).toBe(1);
+    expect(await cluster.operator.pubsub('CHANNELS', '*due-wake*')).toEqual([]);
     const teams = ['r0', 'r599', 'r300', 'r300', 'r300', 'r100'];
     for (const team of teams) await notify(cluster, team, 2_200);
     expect(cluster.sink.accepted).toHaveLength(teams.length);
