@@ -58,7 +58,7 @@ function openInRedis({ redis: { commands: redis }, keys, clock }: RedisBackend):
   const source = { redis, keys, unreadable: new UnreadableRows(nullLog) };
   // No notifier follows the change stream, so it needs to keep nothing.
   const getWriter = () => ({ ...source, nowMs: clock.nowMs(), writer: 'restore', keepMs: 0 });
-  const noQueue = { completed: () => {} };
+  const noQueue = { armed: () => {}, completed: () => {} };
   return {
     liveness: new RedisLiveness(redis, keys),
     linkKey: createRedisText(redis, keys.linkKey()),
