@@ -33,8 +33,8 @@ export function toPendingResult(name: CheckName, summary: string, detail: Health
 }
 
 /** Returns, for example, `a`, `a and b`, or `a, b, and 3 more`. `total` is larger if `names` is only a sample. */
-export function formatNames(names: readonly string[], total = names.length): string {
-  const shown = total > 3 ? [...names.slice(0, 2), `${total - 2} more`] : names;
+export function formatNames(names: readonly string[], total = names.length, max = 3): string {
+  const shown = total > max ? [...names.slice(0, max - 1), `${total - max + 1} more`] : names;
   return shown.length < 3 ? shown.join(' and ') : `${shown.slice(0, -1).join(', ')}, and ${shown.at(-1)}`;
 }
 

@@ -27,6 +27,7 @@ function reported(
 const DELIVERIES = {
   failed: 0,
   canRetry: true,
+  receivers: { failing: [], working: 1 },
   retrying: [],
   unfinishedGroups: [],
   waitingPhones: [],
@@ -116,6 +117,19 @@ describe('HealthReporter', () => {
     const statuses = ['targets', 'rules'].map((wanted) => checks.find(({ name }) => name === wanted)?.status);
     expect(statuses).toEqual([status, 'ok']);
     expect(problems.flatMap(({ downJobs = [] }) => downJobs)).toEqual([]);
+  });
+
+  it.each([
+    ['a b c d', 598, 'Failing: a, b, c, and d. 598 other receivers have no failures.'],
+    ['a b c d e f g h i j k', 1, 'h, i, and 2 more. 1 other receiver has no failures.'],
+    ['a', 0, 'Failing: a. Tocsin'],
+    ['a', null, 'Failing: a. There are too many failures to tell'],
+  ])('names the failing receivers %s beside %s working ones', (names, working, text) => {
+    const receivers = { failing: names.split(' '), working };
+    for (const failure of [{ failed: 1 }, { retrying: [{ integration: 'a/slack/0', error: '503' }] }]) {
+      const { problems } = report({ deliveries: { ...DELIVERIES, ...failure, receivers } });
+      expect(problems[0]?.detail[0]).toContain(text);
+    }
   });
 
   it('keeps the worst status of each hour for a day', () => {

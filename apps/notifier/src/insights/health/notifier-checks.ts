@@ -83,6 +83,12 @@ export interface DeliveryFacts {
   readonly failed: number;
   /** Whether a retry is known to send something. After a flood, not all of them are checked. */
   readonly canRetry: boolean;
+  readonly receivers: {
+    /** The receivers and people with a failed or delayed notification, sorted by name. */
+    readonly failing: readonly string[];
+    /** The number of receivers without one. Null after a flood of failures, when `failing` may be incomplete. */
+    readonly working: number | null;
+  };
   /** The integrations that have notifications waiting after a failed attempt, with the error of that attempt. */
   readonly retrying: readonly { readonly integration: string; readonly error: string }[];
   /** The keys of the groups whose deliveries repeatedly didn't finish in the last hour, latest first. */
@@ -99,15 +105,21 @@ export function checkNotifications(facts: DeliveryFacts | null): CheckResult {
   const { failed, retrying, unfinishedGroups, waitingPhones, deliveredAt } = facts;
   const findings: Finding[] = [];
   if (failed > 0) {
-    const detail = facts.canRetry
-      ? ['Tocsin has stopped retrying. Fix the receiver, and then retry or dismiss the notifications.']
-      : ['Fix the receiver, and then dismiss the notifications that have nothing left to send.'];
+    const advice = facts.canRetry
+      ? 'Tocsin has stopped retrying. Fix the receiver, and then retry or dismiss the notifications.'
+      : 'Fix the receiver, and then dismiss the notifications that have nothing left to send.';
+    const detail = [`${describeReceivers(facts.receivers)} ${advice}`];
     findings.push({ status: 'warning', title: `${formatCount(failed, 'notification')} failed`, detail });
   }
   const [first] = retrying;
   if (first !== undefined) {
     const title = `Notifications to ${formatNames(retrying.map(({ integration }) => integration))} are delayed`;
-    findings.push({ status: 'warning', title, detail: [`Tocsin is retrying after this error: ${first.error}`] });
+    const receivers = failed === 0 ? `${describeReceivers(facts.receivers)} ` : '';
+    findings.push({
+      status: 'warning',
+      title,
+      detail: [`${receivers}Tocsin is retrying after this error: ${first.error}`],
+    });
   }
   if (unfinishedGroups.length > 0) {
     const title = `Notifications for ${formatNames(unfinishedGroups)} did not finish in several attempts`;
@@ -124,6 +136,17 @@ export function checkNotifications(facts: DeliveryFacts | null): CheckResult {
     ]);
   }
   return toResult('notifications', deliveredAt === null ? 'No failures' : 'All delivered', detail);
+}
+
+const MAX_NAMED_RECEIVERS = 10;
+
+function describeReceivers({ failing, working }: DeliveryFacts['receivers']): string {
+  const sentences =
+    failing.length === 0 ? [] : [`Failing: ${formatNames(failing, failing.length, MAX_NAMED_RECEIVERS)}.`];
+  if (working === null) sentences.push('There are too many failures to tell whether the other receivers work.');
+  else if (working > 0)
+    sentences.push(`${formatCount(working, 'other receiver')} ${working === 1 ? 'has' : 'have'} no failures.`);
+  return sentences.join(' ');
 }
 
 /** A connection for button presses that fails. `service` is a name such as `Slack`. */
