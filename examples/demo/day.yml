@@ -253,6 +253,6 @@ pastWeeks:
       }
     fired: [[23, 3, 70, erin, 19], [16, 3, 55, erin, 7], [9, 2, 90, erin, 22], [2, 4, 45, erin, 5]]
   - labels: { alertname: KubeAPIErrorBudgetBurn, severity: critical, team: platform }
-    fired: [[22, 14, 35, carol, 3], [18, 23, 25, carol, 6], [10, 6, 9], [8, 10, 40, dave, 2]]
+    fired: [[22, 14, 35, frank, 3], [18, 23, 25, frank, 6], [10, 6, 9], [8, 10, 40, grace, 2]]
   - labels: { alertname: CheckoutLatencyHigh, severity: critical, namespace: web, team: web, service: checkout }
-    fired: [[17, 19, 30, carol, 2], [6, 1, 20, dave, 4]]
+    fired: [[17, 19, 30, frank, 2], [6, 1, 20, grace, 4]]

@@ -6,6 +6,8 @@ people:
   carol: { contacts: [{ ntfy: carol }] }
   dave: { contacts: [{ ntfy: dave }] }
   erin: { contacts: [{ ntfy: erin }] }
+  frank: { contacts: [{ ntfy: frank }] }
+  grace: { contacts: [{ ntfy: grace }] }
 
 schedules:
   payments:
@@ -13,8 +15,8 @@ schedules:
     rotations: [{ people: [alice, erin, bob], start: DAY-44 09:00 }]
   platform:
     location: Local
-    rotations: [{ people: [bob, carol, dave], start: DAY-44 09:00 }]
-    overrides: [{ person: carol, start: DAY+1 09:00, end: DAY+4 09:00 }]
+    rotations: [{ people: [bob, frank, grace], start: DAY-44 09:00 }]
+    overrides: [{ person: frank, start: DAY+1 09:00, end: DAY+4 09:00 }]
   search:
     location: Local
     rotations: [{ people: [erin, dave], start: DAY-44 09:00 }]

@@ -42,6 +42,11 @@ describe('tocsin demo', () => {
     expect(earlier).toContain('SearchLatencyHigh');
   });
 
+  it('warns only of the gap that it has on purpose', async () => {
+    const findings = await (await fetch(`${url}/api/tocsin/v1/config/lint`)).text();
+    expect(findings.match(/(?<="code":")[^"]+/g)).toEqual(['schedule-gap']);
+  });
+
   it('explains its healthy alerts without suggesting a fault', async () => {
     const response = await fetch(`${url}/api/v2/alerts?silenced=false&inhibited=false`);
     const summaries = [];
