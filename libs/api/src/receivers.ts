@@ -168,6 +168,8 @@ export interface Schedule {
   readonly name: string;
   /** The time zone in which shifts begin, such as `Europe/Berlin`. */
   readonly location: string;
+  /** Everyone in the rotations, even without a shift in the listed period. Absent before version 0.7.0. */
+  readonly people?: readonly string[];
   /** When the current shift began. Absent if that was more than a week ago. */
   readonly currentSince?: string;
   /**

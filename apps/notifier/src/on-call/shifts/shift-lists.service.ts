@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import type * as api from '@tocsin/api/receivers';
+import { unique } from '@tocsin/common/collections';
 import { Clock } from '@tocsin/common/time/clock';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { toIanaName } from '@tocsin/go/time/zone';
@@ -66,6 +67,7 @@ function streamSchedule(
   const fields: Omit<api.Schedule, 'shifts'> = {
     name: schedule.name,
     location: toIanaName(schedule.zone),
+    people: unique(schedule.rotations.flatMap(({ people }) => people)),
     ...(sinceMs !== -Infinity && { currentSince: formatRfc3339Millis(sinceMs) }),
   };
   const shiftsJson = streamJsonArray(shifts, ({ person, startMs, endMs, override }) =>

@@ -11,6 +11,7 @@ import { formatFilterAddress } from '../../features/filter/filter-params';
 import { useLive } from '../../live/use-live';
 import { ClockTime } from '../../time/times';
 import { type ActiveEscalation, listActiveEscalations } from './on-call';
+import type { OnCallMatches } from './search-on-call';
 
 const REFRESH_MS = 10_000;
 
@@ -20,16 +21,19 @@ export function useEscalations() {
 }
 
 /** Lists the alert groups for which people are being paged, or renders nothing if there are none. */
-export function ActiveEscalations() {
+export function ActiveEscalations({ matches }: { matches: OnCallMatches }) {
   const query = useEscalations();
   const { alerts, groups, isLoaded } = useLive();
   const { data } = query;
   const active = useMemo(() => data && listActiveEscalations(data, { alerts, groups }), [data, alerts, groups]);
   if (active === undefined || !isLoaded) return <NotLoaded query={query} title="Could not load escalations" />;
-  if (active.length === 0) return null;
+  const found = active.filter(
+    ({ group, people }) => matches.hasPolicy(group.receiver) || people.some(matches.hasPerson),
+  );
+  if (found.length === 0 && !data?.more) return null;
   return (
     <Card title="Active escalations" footer={data?.more ? `${data.more} more groups are not shown.` : undefined}>
-      <LimitedList entries={active} limit={4}>
+      <LimitedList entries={found} limit={4}>
         {(escalation) => <EscalationRow key={escalation.group.id} {...escalation} />}
       </LimitedList>
     </Card>

@@ -64,10 +64,12 @@ export interface ActiveEscalation {
 
 /** Joins the API's escalations with the live alerts, and lists the unacknowledged ones first. */
 export function listActiveEscalations({ escalations }: Escalations, live: AlertsAndGroups): ActiveEscalation[] {
+  const alertsByGroup = new Map(escalations.map(({ group }): [string, Alert[]] => [group, []]));
+  for (const alert of live.alerts) for (const id of alert.groups) alertsByGroup.get(id)?.push(alert);
   const open = escalations.flatMap(({ group: id, summary }) => {
     const group = live.groups.get(id);
     const inactivity = (alert: Alert) => getInactiveReason(alert, live.groups, [id]);
-    const alerts = live.alerts.filter((alert) => alert.groups.includes(id) && typeof inactivity(alert) !== 'string');
+    const alerts = (alertsByGroup.get(id) ?? []).filter((alert) => typeof inactivity(alert) !== 'string');
     if (group === undefined || group.mutedBy !== undefined || alerts.length === 0) return [];
     const names = alerts.map(inactivity).flatMap((one) => (one !== null && typeof one === 'object' ? [one.by] : []));
     return [{ group, summary, alerts, people: names.length === alerts.length ? unique(names) : [] }];

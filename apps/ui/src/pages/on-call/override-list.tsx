@@ -13,10 +13,14 @@ import { StatusText } from '../../components/tones';
 import { useNow } from '../../time/times';
 import { formatShiftPeriod } from './on-call';
 import { useOverrideChanges, useOverrides } from './overrides.api';
+import type { OnCallMatches } from './search-on-call';
 
 /** Lists the live overrides, earliest first, or renders nothing if there are none. */
-export function OverrideList() {
-  const overrides = useOverrides().data?.overrides ?? [];
+export function OverrideList({ matches: { hasSchedule, hasPerson } }: { matches: OnCallMatches }) {
+  const all = useOverrides().data?.overrides ?? [];
+  const overrides = all.filter(
+    ({ schedule, person, insteadOf }) => hasSchedule(schedule ?? '') || hasPerson(person) || hasPerson(insteadOf ?? ''),
+  );
   if (overrides.length === 0) return null;
   return (
     <PanelSection title="Overrides">

@@ -1,5 +1,7 @@
 import { NativeSelect, SegmentedControl } from '@mantine/core';
 import { useInputState } from '@mantine/hooks';
+import { formatCount } from '@tocsin/common/format-count';
+import { useState } from 'react';
 import { useSettings, useUserName } from '../../browser/local-storage';
 import { useIsPhone } from '../../browser/use-width';
 import { Card } from '../../components/card';
@@ -14,6 +16,9 @@ import { useSelectShift } from './shift-actions';
 import { toShiftSpan } from './shift-spans';
 
 const DAYS = 28;
+/** How many schedules appear at first, and how many more with each press. Drawing a hundred takes seconds. */
+const FIRST_ROWS = 8;
+const MORE_ROWS = 25;
 /** The most characters of schedule names that fit side by side on a phone. */
 const MAX_TAB_CHARACTERS = 32;
 
@@ -24,7 +29,7 @@ interface Props {
   readonly offsetWeeks: number;
 }
 
-/** Renders four weeks of shifts: all schedules side by side, or on a phone, one schedule at a time. */
+/** Renders four weeks of shifts: the schedules side by side, or on a phone, one schedule at a time. */
 export function ShiftCalendar({ schedules, offsetWeeks }: Props) {
   const { zone } = useSettings();
   const nowMs = useNow(60_000);
@@ -32,18 +37,27 @@ export function ShiftCalendar({ schedules, offsetWeeks }: Props) {
   const select = useSelectShift();
   const people = usePeople();
   const isPhone = useIsPhone();
+  const [limit, setLimit] = useState(FIRST_ROWS);
+  const shown = isPhone ? schedules : schedules.slice(0, limit);
+  const hidden = schedules.length - shown.length;
   const startMs = midnights(nowMs, zone, 7 * offsetWeeks).at(-1) ?? nowMs;
   const toSpan = (shift: Shift): CalendarSpan => {
     const span = toShiftSpan(shift, me, people);
     return select === null ? span : { ...span, onSelect: () => select(shift) };
   };
-  const rows = schedules.map((shifts) => ({
+  const rows = shown.map((shifts) => ({
     name: shifts[0]?.schedule ?? '',
     note: `${shifts[0]?.person ?? 'no one'} now`,
     spans: shifts.map(toSpan),
   }));
   const legend = (
     <>
+      {hidden > 0 && (
+        <button type="button" className="link" onClick={() => setLimit(limit + MORE_ROWS)}>
+          Show {hidden > MORE_ROWS && `${MORE_ROWS} of `}
+          {formatCount(hidden, 'more schedule')}
+        </button>
+      )}
       {rows.some(hasOwnShift) && <CalendarKey kind="mine" color={getPersonColor(people, me)} text="You" />}
       {schedules.flat().some(({ isOverride }) => isOverride) && <CalendarKey kind="plain" isOverride text="Override" />}
       <CalendarKey kind="gap" text="No one on call" />

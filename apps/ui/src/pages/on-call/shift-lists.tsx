@@ -2,7 +2,7 @@ import type { Receiver } from '@tocsin/api/receivers';
 import { ascending } from '@tocsin/common/order';
 import type { ReactNode } from 'react';
 import { useSettings, useUserName } from '../../browser/local-storage';
-import { Item, LimitedList, Row, Rows } from '../../components/card';
+import { Item, LimitedList, Row } from '../../components/card';
 import { OnCallAvatar } from '../../components/person';
 import { Folded, PanelSection } from '../../components/screen';
 import { capitalize } from '../../components/texts';
@@ -13,6 +13,7 @@ import { useNow } from '../../time/times';
 import { describeHandoff, formatShiftPeriod, isShiftOf, type Shift, type ShiftsBySchedule } from './on-call';
 import classes from './on-call.module.css';
 import { OverrideList } from './override-list';
+import type { OnCallMatches } from './search-on-call';
 import { ShiftButton } from './shift-actions';
 
 /** The number of gaps or shifts to list at first. An office-hours schedule has a gap every night. */
@@ -56,8 +57,8 @@ export function OnCallNow({
       ))}
       {others.length > 0 && (
         <PanelSection title={mine.length > 0 ? 'Also on call now' : 'On call now'}>
-          <Rows>
-            {others.map(({ shift, handoff }) => (
+          <LimitedList entries={others} limit={6}>
+            {({ shift, handoff }) => (
               <Row key={shift.schedule}>
                 <Item
                   lead={<OnCallAvatar person={shift.person} />}
@@ -70,8 +71,8 @@ export function OnCallNow({
                 />
                 <ShiftButton shift={shift} />
               </Row>
-            ))}
-          </Rows>
+            )}
+          </LimitedList>
         </PanelSection>
       )}
     </div>
@@ -81,19 +82,20 @@ export function OnCallNow({
 interface UpcomingShiftsProps {
   readonly schedules: ShiftsBySchedule;
   readonly receivers: readonly Receiver[];
+  readonly matches: OnCallMatches;
   /** What comes first. */
   readonly children: ReactNode;
 }
 
 /** Renders the user's next shifts, the gaps, and the overrides, followed by all shifts and the escalation policies. */
-export function UpcomingShifts({ schedules, receivers, children }: UpcomingShiftsProps) {
+export function UpcomingShifts({ schedules, receivers, matches, children }: UpcomingShiftsProps) {
   const { zone } = useSettings();
   const nowMs = useNow(60_000);
   const me = useUserName();
   const all = schedules.flat().sort(ascending(({ fromMs }) => Math.max(fromMs, nowMs)));
   const mine = all.filter((shift) => isShiftOf(me, shift) && shift.fromMs > nowMs);
   const gaps = all.filter(({ person }) => person === null);
-  const policies = receivers.filter(({ escalation }) => escalation !== undefined);
+  const policies = receivers.filter(({ name, escalation }) => escalation !== undefined && matches.hasPolicy(name));
   const formatPeriod = (shift: Shift): string => formatShiftPeriod(shift, nowMs, zone);
   return (
     <>
@@ -123,7 +125,7 @@ export function UpcomingShifts({ schedules, receivers, children }: UpcomingShift
           </ShiftRows>
         </PanelSection>
       )}
-      <OverrideList />
+      <OverrideList matches={matches} />
       <Folded title="All shifts" summary={all.length}>
         <ShiftRows shifts={all} limit={20}>
           {(shift) => (

@@ -18,6 +18,7 @@ import {
   type ReceiverStatus,
 } from '../../features/receivers/receiver-status';
 import { ClockTime } from '../../time/times';
+import { searchFailures, searchReceivers } from './receiver-sections';
 import { RequestDialog } from './request-dialog';
 
 const MAX_FAILED = 200;
@@ -26,14 +27,18 @@ export const FAILED_PATH = `tocsin/v1/failed-notifications?limit=${MAX_FAILED}`;
 interface Props {
   /** Undefined if they couldn't be loaded. */
   readonly failed: FailedNotifications | undefined;
+  /** The searched text, or ''. */
+  readonly text: string;
   readonly receiversByName: ReceiversByName;
 }
 
 /** Lists what is broken, most urgent first, or renders nothing if everything is delivered. */
-export function DeliveryProblems({ failed, receiversByName }: Props) {
+export function DeliveryProblems({ failed, text, receiversByName }: Props) {
   const { alerts, isLoaded } = useLive();
   const firingGroups = useMemo(() => new Set(alerts.flatMap(({ groups }) => groups)), [alerts]);
-  const notifications = failed?.failedNotifications ?? [];
+  const receivers = searchReceivers([...receiversByName.values()], text);
+  const notifications = searchFailures(failed?.failedNotifications ?? [], receivers, text);
+  const isTruncated = Boolean(failed?.next);
   const hasEnded = ({ group }: FailedNotification): boolean => isLoaded && !firingGroups.has(group);
   const renderFailed = (one: FailedNotification) => (
     <FailedRow
@@ -44,17 +49,22 @@ export function DeliveryProblems({ failed, receiversByName }: Props) {
     />
   );
   const listed = new Set(notifications.map(({ integration }) => integration));
-  const receivers = [...receiversByName.values()];
   const rows = [
     ...notifications.filter((one) => !hasEnded(one)).map(renderFailed),
-    ...receivers.flatMap((receiver) => renderFailing(receiver, listed)),
+    ...receivers.flatMap((receiver) => renderFailing(receiver, listed, isTruncated)),
     ...notifications.filter(hasEnded).map(renderFailed),
     ...receivers.flatMap(renderMissedRecipients),
     ...receivers.flatMap(renderFallbacks),
   ];
-  if (rows.length === 0) return null;
+  if (rows.length === 0 && !isTruncated) return null;
   return (
-    <Card footer={failed?.next ? `Only the first ${MAX_FAILED} failed notifications are listed.` : undefined}>
+    <Card
+      footer={
+        isTruncated
+          ? `Only the first ${MAX_FAILED} failed notifications are ${text === '' ? 'listed' : 'searched'}.`
+          : undefined
+      }
+    >
       <LimitedList label="Problems" entries={rows} limit={4}>
         {(row) => row}
       </LimitedList>
@@ -64,12 +74,14 @@ export function DeliveryProblems({ failed, receiversByName }: Props) {
 
 /**
  * Renders one row for a receiver's failing integrations, if they are still being retried or belong to a person.
- * `listed` holds the keys of the integrations that already have a row.
+ * `listed` holds the keys of the integrations that already have a row. If the list of failed notifications
+ * `isTruncated`, every other failing integration gets a row too.
  */
-function renderFailing(receiver: ReceiverStatus, listed: ReadonlySet<string>): ReactElement[] {
+function renderFailing(receiver: ReceiverStatus, listed: ReadonlySet<string>, isTruncated: boolean): ReactElement[] {
   const { name, isPerson, integrations } = receiver;
   const failures = integrations.flatMap(({ integration, lastAttempt, waiting }) => {
-    if (lastAttempt?.outcome !== 'failed' || listed.has(integration) || (!isPerson && waiting === 0)) return [];
+    if (lastAttempt?.outcome !== 'failed' || listed.has(integration)) return [];
+    if (!isPerson && waiting === 0 && !isTruncated) return [];
     return [{ method: formatIntegration(integration), waiting, ...lastAttempt }];
   });
   if (failures.length === 0) return [];

@@ -16,7 +16,7 @@ import { ClockTime } from '../../time/times';
 import { DeliveryProblems, FAILED_PATH } from './delivery-problems';
 import { ReceiverList } from './receiver-list';
 import { ReceiverPanel } from './receiver-panel';
-import { listReceiverSections } from './receiver-sections';
+import { listReceiverSections, searchReceivers } from './receiver-sections';
 
 const REFRESH_MS = 5_000;
 
@@ -34,15 +34,18 @@ export default function ReceiversPage() {
   const receiversByName = indexBy(receivers, 'name');
   const { selected, onBack } = selection;
   const search = <SearchField label="Search receivers" placeholder="Name or integration" />;
+  const found = searchReceivers(receivers, text).flatMap(({ integrations }) => integrations);
+  const foundHistory = text === '' ? {} : { integrations: found.flatMap((one) => one.history ?? []) };
+  const totals = history && <Totals history={{ ...history, ...foundHistory }} />;
   const panel = selected && (
     <ReceiverPanel key={selected.name} receiver={selected} receiversByName={receiversByName} onBack={onBack} />
   );
   return (
-    <Screen title="Receivers" state={history && <Totals history={history} />} actions={search} panel={panel}>
+    <Screen title="Receivers" state={totals} actions={search} panel={panel}>
       <StaleDataWarning query={query} />
       {selection.isMissing && <MissingRowWarning noun="receiver" />}
       {failedQuery.data === undefined && <NotLoaded query={failedQuery} title="Could not load failed notifications" />}
-      <DeliveryProblems failed={failedQuery.data} receiversByName={receiversByName} />
+      <DeliveryProblems failed={failedQuery.data} text={text} receiversByName={receiversByName} />
       <Card>
         {sections.length === 0 ? (
           <EmptyState title="No receivers match" />
