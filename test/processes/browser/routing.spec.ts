@@ -166,7 +166,7 @@ describe('both pages', () => {
     await page.emulateMedia({ colorScheme });
     await page.setViewportSize(viewport);
     const shown = {
-      '#/routing': 'All alerts',
+      '#/routing': 'Default route',
       [tested]: 'do not match',
       '#/receivers': 'fallback messages sent instead',
     };

@@ -3,7 +3,8 @@ import { type ReactNode, useMemo } from 'react';
 import { MODE } from '../browser/mode';
 import { DotsIcon } from '../components/icons';
 import { plural } from '../components/texts';
-import { isUrgent, listActiveAlerts } from '../live/alert-properties';
+import { useOwnAlerts } from '../features/filter/own-filter';
+import { countFailuresOutside, isUrgent } from '../live/alert-properties';
 import { useLive } from '../live/use-live';
 import { type PageEntry, pages } from '../pages/pages';
 import { countFailingRules } from '../pages/rules/rules';
@@ -16,8 +17,14 @@ const HIDDEN_PATHS = MODE === 'no-evaluator' ? ['rules', 'targets', 'query'] : [
 
 /** Renders the main navigation. `current` is the path of the open screen, such as `alerts`. */
 export function Navigation({ current, onHelp }: { current: string; onHelp: () => void }) {
-  const { alerts, groups, failedNotifications, evaluator, problems: failedChecks } = useLive();
-  const active = listActiveAlerts({ alerts, groups });
+  const live = useLive();
+  const { alerts, evaluator, problems: failedChecks } = live;
+  const { terms, alerts: ownAlerts, active } = useOwnAlerts(live);
+  const failedNotifications = useMemo(() => {
+    if (terms.length === 0 || live.failedNotifications === 0) return live.failedNotifications;
+    // In a flood, not every failure is marked on its group. Subtract the others', so that unmarked ones still count.
+    return Math.max(0, live.failedNotifications - countFailuresOutside(ownAlerts, live));
+  }, [terms, ownAlerts, live]);
   const critical = useMemo(() => countIf(active, ({ labels }) => isUrgent(labels)), [active]);
   const { targetsDown = 0, rulesFailing = 0, hasMetrics = true } = evaluator;
   const failingRules = useMemo(() => countFailingRules(alerts), [alerts]) + rulesFailing;

@@ -1,3 +1,4 @@
+import { joinNonEmpty } from '@tocsin/common/text';
 import { type ComponentType, lazy, type MouseEvent, type ReactNode, Suspense, useEffect, useState } from 'react';
 import { AcknowledgeDialogHost } from '../features/acknowledgements/acknowledging';
 import { useSettings } from '../browser/local-storage';
@@ -7,13 +8,15 @@ import { ErrorBoundary } from '../components/error-boundary';
 import { Toasts } from '../components/toast';
 import { useNamedTitle } from '../components/page-layout';
 import { EmptyState, Loading, useIsAfter } from '../components/states';
-import { listActiveAlerts } from '../live/alert-properties';
+import { useOwnAlerts, useOwnFilter } from '../features/filter/own-filter';
+import { formatTerms } from '../features/filter/term';
 import { useLive } from '../live/use-live';
 import AlertsPage from '../pages/alerts/alerts-page';
 import { type PageEntry, pages } from '../pages/pages';
 import { ShadowBanner } from './shadow-banner';
 import { IS_SHADOW } from '../features/shadow/shadow';
 import { Banners, ConnectionBanner, UndeliveredBanner } from './banners';
+import { FilterBanner } from './filter-banner';
 import logo from './logo.svg';
 import { KeyboardHelp, LiveButton } from './menus';
 import { Navigation } from './navigation';
@@ -38,9 +41,10 @@ export function Shell() {
   const showHelp = () => setHelpOpen(true);
 
   const title = useNamedTitle() || (page?.title ?? 'Page not found');
+  const filter = formatTerms(useOwnFilter().terms);
   useEffect(() => {
-    document.title = `${title} · Tocsin`;
-  }, [title]);
+    document.title = joinNonEmpty([title, filter, 'Tocsin'], ' · ');
+  }, [title, filter]);
   useKeys({
     '?': showHelp,
     ...Object.fromEntries(pages.map(({ key, path: target }) => [`g ${key}`, () => navigate([target])])),
@@ -54,7 +58,7 @@ export function Shell() {
       <header className={classes.bar}>
         <a className={classes.brand} href="#/alerts" aria-label="Tocsin: alerts">
           <img src={logo} alt="" width={26} height={26} />
-          Tocsin
+          <span>Tocsin</span>
         </a>
         <Navigation current={name} onHelp={showHelp} />
         <div className={classes.tools}>
@@ -67,6 +71,7 @@ export function Shell() {
       <ConnectionBanner />
       <Banners />
       <UndeliveredBanner />
+      <FilterBanner />
       <FaviconBadge />
       <Content>
         <ErrorBoundary key={name} what="this screen">
@@ -106,10 +111,10 @@ function skipToContent(event: MouseEvent): void {
   document.getElementById('content')?.focus();
 }
 
-/** Shows the number of active alerts on the browser tab's icon. */
+/** Shows the number of active alerts that match the user's filter on the browser tab's icon. */
 function FaviconBadge() {
   const state = useLive();
-  const count = listActiveAlerts(state).length;
+  const count = useOwnAlerts(state).active.length;
   const text = state.connection.phase === 'disconnected' ? '!' : formatBadgeCount(count);
   useEffect(() => {
     const link = document.querySelector<HTMLLinkElement>('link[rel="icon"]');

@@ -1,22 +1,25 @@
 import { unique } from '@tocsin/common/collections';
 import { SharedValue, useSharedValue } from './shared-value';
 
-/** Reads a JSON value from local storage. Returns null if the key is missing or its value is invalid. */
-export function readStored<Value>(key: string): Value | null {
+/** All tabs share the local storage, and each tab has its own session storage. */
+type StorageArea = 'localStorage' | 'sessionStorage';
+
+/** Reads a JSON value from the browser's storage. Returns null if the key is missing or its value is invalid. */
+export function readStored<Value>(key: string, area: StorageArea = 'localStorage'): Value | null {
   try {
-    return JSON.parse(localStorage.getItem(key) ?? 'null') as Value | null;
+    return JSON.parse(globalThis[area].getItem(key) ?? 'null') as Value | null;
   } catch {
     return null;
   }
 }
 
-/** Writes a value to local storage as JSON, or removes the key if the value is null. Never throws. */
-export function writeStored(key: string, value: unknown): void {
+/** Writes a value to the browser's storage as JSON, or removes the key if the value is null. Never throws. */
+export function writeStored(key: string, value: unknown, area: StorageArea = 'localStorage'): void {
   try {
-    if (value === null) localStorage.removeItem(key);
-    else localStorage.setItem(key, JSON.stringify(value));
+    if (value === null) globalThis[area].removeItem(key);
+    else globalThis[area].setItem(key, JSON.stringify(value));
   } catch {
-    // Local storage may be full or disabled, and the web UI works without it.
+    // The storage may be full or disabled, and the web UI works without it.
   }
 }
 

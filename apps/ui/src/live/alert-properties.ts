@@ -1,8 +1,8 @@
 import type { Acknowledgement } from '@tocsin/api/acknowledgements';
 import type { Alert, Group } from '@tocsin/api/live-events';
-import { countIf } from '@tocsin/common/collections';
+import { countIf, sumBy } from '@tocsin/common/collections';
 import { NO_DATA } from '@tocsin/labels/no-data';
-import { type Labels, labelValue } from '@tocsin/labels/label-set';
+import { type Labels, labelValue, readAlertName } from '@tocsin/labels/label-set';
 import { getSeverity, getSeverityRank, type Severity } from '@tocsin/labels/severity';
 import type { AlertsAndGroups, Groups, Snapshot } from './snapshot';
 
@@ -19,6 +19,23 @@ export function listRouteIds({ groups: ids }: Alert, groups: Groups): readonly s
 /** Returns whether a notification for the group has failed, is being retried, or found no one to page. */
 export function hasFailure(group: Group | undefined): group is Group {
   return group?.failed !== undefined || group?.retrying !== undefined || group?.unreachable !== undefined;
+}
+
+/** Counts the failed notifications of the groups that contain none of `alerts`, but some other firing alert. */
+export function countFailuresOutside(alerts: readonly Alert[], all: AlertsAndGroups): number {
+  const listFailingGroups = (some: readonly Alert[]) =>
+    new Set(some.flatMap(({ groups: ids }) => ids.map((id) => all.groups.get(id)).filter(hasFailure)));
+  const inside = listFailingGroups(alerts);
+  const outside = [...listFailingGroups(all.alerts)].filter((group) => !inside.has(group));
+  return sumBy(outside, ({ failed = [], unreachable }) => failed.length + Number(unreachable !== undefined));
+}
+
+/** The start of the names of Tocsin's alerts about itself. */
+export const TOCSIN_PREFIX = 'Tocsin';
+
+/** Returns whether an alert is about Tocsin itself, which concerns every team. */
+export function isAboutTocsin({ labels }: Alert): boolean {
+  return readAlertName(labels).startsWith(TOCSIN_PREFIX);
 }
 
 /** Returns why an alert has no data, such as "target db1:9100 is down", or undefined if its data is arriving. */
@@ -69,7 +86,7 @@ export function isActive(alert: Alert, groups: Groups): boolean {
 }
 
 /**
- * Caches the last result of `listActiveAlerts`, because the menu, the favicon, and the list all call it on each update.
+ * Caches the last result of `listActiveAlerts`, because the banners and the list call it on each update.
  */
 let activeCache: (AlertsAndGroups & { readonly active: readonly Alert[] }) | undefined;
 

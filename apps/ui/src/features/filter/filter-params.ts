@@ -41,6 +41,11 @@ export function withFilterParams(params: Params, terms: readonly FilterTerm[]): 
   return [...filterValues(terms).map((value) => ['filter', value] as const), ...others];
 }
 
+/** Returns whether a URL specifies a filter, even an invalid one. */
+export function hasFilter({ terms, errors }: AddressFilter): boolean {
+  return terms.length > 0 || errors.length > 0;
+}
+
 /** Returns the URL hash of a screen, filtered by these labels or `@` fields instead of the filter in `params`. */
 export function formatFilterAddress(
   page: 'alerts' | 'explain' | 'history' | 'routing',
@@ -52,7 +57,7 @@ export function formatFilterAddress(
 }
 
 /** Returns the values for `filter`. All matchers share one value, `{a="b",c="d"}`, as in Alertmanager's links. */
-function filterValues(terms: readonly FilterTerm[]): readonly string[] {
+export function filterValues(terms: readonly FilterTerm[]): readonly string[] {
   const matchers = terms.flatMap((term) => (term.kind === 'matcher' ? [term.matcher] : []));
   const others = terms.filter(({ kind }) => kind !== 'matcher').map(formatTerm);
   return matchers.length === 0 ? others : [formatMatchers(matchers), ...others];

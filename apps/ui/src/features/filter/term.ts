@@ -108,6 +108,11 @@ export function formatTerm(term: FilterTerm): string {
   }
 }
 
+/** Formats a filter for display, such as `team="db", postgres`. */
+export function formatTerms(terms: readonly FilterTerm[]): string {
+  return terms.map(formatTerm).join(', ');
+}
+
 /** Creates a term for `name="value"` or `name!="value"`. Throws if the matcher is invalid. */
 export function createEqualityTerm(name: string, value: string, op: '=' | '!=' = '='): FilterTerm {
   const created = createMatcher(name, op, value);

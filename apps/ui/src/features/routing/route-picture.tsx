@@ -123,7 +123,7 @@ function RouteText({ node, view }: BranchProps) {
     <>
       <p>
         <span className={classes.matchers}>
-          {matchers.length === 0 && <b>{parent === null ? 'All alerts' : 'Any alert'}</b>}
+          {matchers.length === 0 && <b>{parent === null ? 'Default route' : 'Any alert'}</b>}
           {matchers.map(({ matcher, matches }, index) => (
             <code key={index} data-matches={matchers.length > 1 ? matches : undefined}>
               {matcher}

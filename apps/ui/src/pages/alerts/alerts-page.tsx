@@ -5,17 +5,19 @@ import type { Alert } from '@tocsin/api/live-events';
 import { unique } from '@tocsin/common/collections';
 import { formatCount } from '@tocsin/common/format-count';
 import { readAlertName } from '@tocsin/labels/label-set';
-import { lazy, useMemo, useRef, useState } from 'react';
+import { lazy, useLayoutEffect, useMemo, useRef, useState } from 'react';
 import { useAccess } from '../../access/use-access';
 import { openAcknowledgeDialog } from '../../features/acknowledgements/acknowledging';
-import { param, withParams } from '../../browser/address';
+import { formatAddress, param, withParams } from '../../browser/address';
 import { closeOverlay, openOverlay, replaceParams, useAddress } from '../../browser/use-address';
 import { useKeys } from '../../browser/use-keys';
 import { useIsSmall } from '../../browser/use-width';
 import { PageTitle } from '../../components/page-layout';
 import { EmptyState, LoadError, Loading } from '../../components/states';
+import { formatLargeCount } from '../../components/texts';
 import { FilterBar } from '../../features/filter/filter-bar';
-import { withFilterParams } from '../../features/filter/filter-params';
+import { hasFilter, withFilterParams } from '../../features/filter/filter-params';
+import { editAlertsFilter, isFromLink, useOwnFilter } from '../../features/filter/own-filter';
 import { formatTerm, isOnReceiver, listHistoryMatchers, type FilterTerm } from '../../features/filter/term';
 import { useFilter } from '../../features/filter/use-filter';
 import { HistoryList } from '../../features/history/history-list';
@@ -41,6 +43,8 @@ const QuietScreen = lazy(() => import('./quiet-screen'));
 /** Renders `#/alerts`: all firing alerts, and a panel with the details of one. */
 export default function AlertsPage() {
   const { connection, isLoaded } = useLive();
+  const isRestoring = useRestoredFilter();
+  if (isRestoring) return null;
   if (isLoaded) return <Alerts />;
   if (connection.phase === 'disconnected') {
     const error = new Error(connection.reason);
@@ -52,6 +56,17 @@ export default function AlertsPage() {
       {progress ? `Loading alerts … ${connection.received} of ${connection.total}` : 'Loading alerts …'}
     </Loading>
   );
+}
+
+/** Puts the user's own filter into a URL that has none. Returns true until it is there. */
+function useRestoredFilter(): boolean {
+  const { params } = useAddress();
+  const { terms } = useOwnFilter();
+  const isMissing = !hasFilter(useFilter()) && terms.length > 0;
+  useLayoutEffect(() => {
+    if (isMissing) replaceParams(withFilterParams(params, terms));
+  }, [isMissing, params, terms]);
+  return isMissing;
 }
 
 function Alerts() {
@@ -73,6 +88,7 @@ function Alerts() {
   const rows = useMemo(() => listRows(sections, sorting, headers), [sections, sorting, headers]);
 
   const { setTerms } = useFilter();
+  const isLinked = isFromLink(view, useOwnFilter());
   const setOpenAlert = (fingerprint: string, why = ''): void => {
     const next = withParams(params, { alert: fingerprint, why });
     // Add a history entry so that Back closes the panel, which fills the screen on phones.
@@ -89,7 +105,7 @@ function Alerts() {
     const isNew = terms.every((other) => formatTerm(other) !== formatTerm(term));
     // On phones, close the panel too. Otherwise it would hide the filtered list, and the tap would seem to do nothing.
     const rest = isSmall ? withParams(params, { alert: '', why: '' }) : params;
-    replaceParams(withFilterParams(rest, isNew ? [...terms, term] : terms));
+    editAlertsFilter(rest, isNew ? [...terms, term] : terms);
   };
   const { mayActOn } = useAccess();
   const silenceAlert = (alert: Alert): void => {
@@ -133,7 +149,8 @@ function Alerts() {
       else setOpenAlert(alert.fingerprint);
     }),
   };
-  const isBrowsing = terms.length > 0 || view.errors.length > 0 || openAlert !== '' || silencing !== null;
+  const isBrowsing = isLinked || view.errors.length > 0 || openAlert !== '' || silencing !== null;
+  // The quiet screen says that nothing is firing, so it must consider the alerts that the filter hides.
   if (!isBrowsing && all.every(isHeartbeat)) return <QuietScreen heartbeats={all} />;
 
   const filtered = proposeSilenceForFilter(terms);
@@ -193,7 +210,7 @@ function Alerts() {
           <Counts params={params} view={view} found={found} />
         </div>
         {alerts.length === 0 ? (
-          <NoAlerts />
+          <NoAlerts isLinked={isLinked} hidden={found.total} />
         ) : columnLabel !== '' ? (
           <AlertColumns label={columnLabel} alerts={alerts} groups={found.groups} sorting={sorting} {...list} />
         ) : (
@@ -243,21 +260,30 @@ function isHeartbeat({ labels }: Alert): boolean {
 }
 
 /**
- * Renders the empty state of the alert list. It also lists past alerts that match the filter, because users often open
- * a notification's link after its alerts have resolved.
+ * Renders the empty state of the alert list. `hidden` counts the active alerts. For a link, it also lists past alerts,
+ * because users often open a notification after its alerts have resolved. A user's own filter stays open all day, and
+ * must not keep searching the history.
  */
-function NoAlerts() {
+function NoAlerts({ isLinked, hidden }: { isLinked: boolean; hidden: number }) {
   const { terms, setTerms } = useFilter();
   // Without a filter, the list is empty only beside an open panel or dialog. `QuietScreen` follows when that closes.
   if (terms.length === 0) return <EmptyState title="No alerts to show" />;
   return (
     <div className={classes.noAlerts}>
       <EmptyState title="No alerts match the filter">
-        <Button size="xs" onClick={() => setTerms([])}>
+        <p>
+          {hidden > 0 && `It hides ${formatLargeCount(hidden, 'active alert')}. `}
+          {!isLinked && (
+            <a className="link" href={formatAddress(['history'], withFilterParams([], terms))}>
+              Show past alerts
+            </a>
+          )}
+        </p>
+        <Button size="xs" mt="sm" onClick={() => setTerms([])}>
           Clear filter
         </Button>
       </EmptyState>
-      <PastAlerts terms={terms} />
+      {isLinked && <PastAlerts terms={terms} />}
     </div>
   );
 }

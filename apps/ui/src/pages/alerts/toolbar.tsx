@@ -7,8 +7,10 @@ import { readStored, writeStored } from '../../browser/local-storage';
 import { changeParams, replaceParams } from '../../browser/use-address';
 import { CloseIcon } from '../../components/icons';
 import { LabelList } from '../../features/filter/label-list';
-import { type Facet, listSelectedValues, withValueToggled } from '../../features/filter/facets';
-import { withFilterParams } from '../../features/filter/filter-params';
+import { type Facet, listSelectedValues, withoutValues, withValueToggled } from '../../features/filter/facets';
+import { parseFilterParams, withFilterParams } from '../../features/filter/filter-params';
+import { formatAlertsAddress, setOwnFilter, useOwnFilter } from '../../features/filter/own-filter';
+import { loadRegexEngine } from '../../features/filter/regex-engine';
 import { createEqualityTerm, type FilterTerm } from '../../features/filter/term';
 import { useFilter } from '../../features/filter/use-filter';
 import { getLabel } from '../../live/alert-properties';
@@ -24,18 +26,15 @@ interface Props {
 
 /** Renders the number of active critical alerts as a link to them, or nothing if there are none. */
 export function CriticalCount({ found: { critical } }: Pick<Props, 'found'>) {
+  const own = useOwnFilter();
   if (critical.length === 0) return null;
   const values = unique(critical.map(({ labels }) => getLabel(labels, 'severity')));
   const terms = values.reduce<readonly FilterTerm[]>(
     (all, value) => withValueToggled(all, 'severity', value, 'only'),
-    [],
+    withoutValues(own.terms, 'severity'),
   );
   return (
-    <a
-      className={classes.critical}
-      data-severity="critical"
-      href={formatAddress(['alerts'], withFilterParams([], terms))}
-    >
+    <a className={classes.critical} data-severity="critical" href={formatAlertsAddress(terms)}>
       {critical.length.toLocaleString('en')} critical
     </a>
   );
@@ -111,6 +110,14 @@ interface SavedView {
 
 const VIEWS_KEY = 'tocsin.views';
 
+/** Shows a saved view, whose filter becomes the user's own. */
+async function openView({ address }: SavedView): Promise<void> {
+  const { params } = parseAddress(address);
+  if (parseFilterParams(params).errors.length > 0) await loadRegexEngine();
+  setOwnFilter(parseFilterParams(params).terms);
+  replaceParams(params);
+}
+
 /** Renders a menu of named filters with their grouping and sort order, which are stored in this browser. */
 export function SavedViews({ params }: { params: Params }) {
   const [views, setViews] = useState(() => readStored<SavedView[]>(VIEWS_KEY) ?? []);
@@ -138,7 +145,7 @@ export function SavedViews({ params }: { params: Params }) {
           <Menu.Item
             key={view.name}
             component="div"
-            onClick={() => replaceParams(parseAddress(view.address).params)}
+            onClick={() => void openView(view)}
             rightSection={
               <ActionIcon
                 size="sm"
@@ -179,6 +186,8 @@ export function FacetValues({ facet: { name, values } }: { facet: Facet }) {
   const { terms, setTerms } = useFilter();
   const [isExpanded, setExpanded] = useState(false);
   const selected = listSelectedValues(terms, name);
+  const limit = isExpanded ? EXPANDED_COUNT : COLLAPSED_COUNT;
+  const shown = values.filter(([value], at) => at < limit || selected.includes(value));
   const title = name.replace(/^@/, '');
   const toggle = (value: string, isAlt: boolean): void =>
     setTerms(withValueToggled(terms, name, value, isAlt ? 'without' : 'only'));
@@ -186,7 +195,7 @@ export function FacetValues({ facet: { name, values } }: { facet: Facet }) {
     <section className={classes.facet} aria-label={`Filter by ${title}`}>
       <h3>{title}</h3>
       <ul>
-        {values.slice(0, isExpanded ? EXPANDED_COUNT : COLLAPSED_COUNT).map(([value, count]) => (
+        {shown.map(([value, count]) => (
           <li key={value}>
             <button
               type="button"
@@ -200,9 +209,9 @@ export function FacetValues({ facet: { name, values } }: { facet: Facet }) {
           </li>
         ))}
       </ul>
-      {values.length > COLLAPSED_COUNT && (
+      {(isExpanded || values.length > shown.length) && (
         <button type="button" className={classes.more} onClick={() => setExpanded(!isExpanded)}>
-          {isExpanded ? 'Show less' : `${values.length - COLLAPSED_COUNT} more`}
+          {isExpanded ? 'Show less' : `${values.length - shown.length} more`}
         </button>
       )}
     </section>

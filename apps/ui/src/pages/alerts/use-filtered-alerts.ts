@@ -4,6 +4,7 @@ import { useDeferredValue, useMemo } from 'react';
 import { RowTexts } from '../../components/row-text';
 import type { Facet } from '../../features/filter/facets';
 import { useFacets } from '../../features/filter/facets.service';
+import { useOwnAlerts } from '../../features/filter/own-filter';
 import { createAlertFilter, hasAge, formatTerm } from '../../features/filter/term';
 import { listActiveAlerts, getInactiveReason, isUrgent } from '../../live/alert-properties';
 import type { Groups } from '../../live/snapshot';
@@ -29,7 +30,7 @@ export interface FilteredAlerts {
   readonly inactive: readonly (readonly [state: string, count: number])[];
   /** The number of active alerts before filtering. */
   readonly total: number;
-  /** The active critical alerts, including those that the filter hides. */
+  /** The active critical alerts of the user's own filter, including those that a link's filter hides. */
   readonly critical: readonly Alert[];
   readonly texts: RowTexts;
 }
@@ -44,7 +45,8 @@ export function useFilteredAlerts(view: AlertsView): FilteredAlerts {
   const wanted = useMemo(() => ({ ...view, key }), [key, view.sorting]);
   // Defer the values, so that a long list doesn't delay typing.
   const { terms, grouping, sorting, key: filter } = useDeferredValue(wanted);
-  const { alerts: all, groups } = useDeferredValue(useShownState());
+  const shown = useDeferredValue(useShownState());
+  const { alerts: all, groups } = shown;
   const nowMs = useNow(hasAge(terms) ? 10_000 : 86_400_000);
   const alerts = useMemo(
     () => (terms.length === 0 ? all : all.filter(createAlertFilter(terms, groups, nowMs))),
@@ -58,7 +60,8 @@ export function useFilteredAlerts(view: AlertsView): FilteredAlerts {
     return { sections, texts: new RowTexts(alerts), ...countStates(alerts, groups) };
   });
   const allActive = useMemo(() => listActiveAlerts({ alerts: all, groups }), [all, groups]);
-  const critical = useMemo(() => allActive.filter(({ labels }) => isUrgent(labels)), [allActive]);
+  const { active: own } = useOwnAlerts(shown);
+  const critical = useMemo(() => own.filter(({ labels }) => isUrgent(labels)), [own]);
 
   const facets = useFacets(useMemo(() => ({ alerts, all, terms, groups, nowMs }), [alerts, all, terms, groups, nowMs]));
 

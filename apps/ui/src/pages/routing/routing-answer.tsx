@@ -16,6 +16,7 @@ import { ButtonRow, Facts, Folded, Panel, PanelSection } from '../../components/
 import { Mark, Note, StatusText } from '../../components/tones';
 import { DeliveryExplanations, useExplanation } from '../../features/explain/explain-alert';
 import { formatFilterAddress } from '../../features/filter/filter-params';
+import { useOwnAlerts } from '../../features/filter/own-filter';
 import { getLabel } from '../../live/alert-properties';
 import { useShownState } from '../../live/use-live';
 import { formatReceiverAddress, ReceiverIcon } from '../../features/receivers/receiver-parts';
@@ -35,7 +36,9 @@ function useTestAddress(): (labels: Labels) => string {
 
 /** Renders the panel for when no labels are tested, which offers the newest firing alert of each name. */
 export function AlertsToTest() {
-  const { alerts, groups } = useShownState();
+  const shown = useShownState();
+  const { groups } = shown;
+  const { alerts } = useOwnAlerts(shown);
   const formatTestAddress = useTestAddress();
   const offered = useMemo(() => {
     const oldestFirst = alerts.toSorted(ascending('startsAt'));
