@@ -114,7 +114,7 @@ describe.skipIf(LAST_RELEASE === null)(`with the last release, ${release}`, () =
 
   beforeAll(() => {
     directory = new TempDirectory();
-    if (!released) released = buildRelease(LAST_RELEASE!, directory);
+    released = buildRelease(LAST_RELEASE!, directory);
   }, BUILD_LIMIT_MS);
   afterAll(() => directory.stop());
 
