@@ -1,4 +1,4 @@
-import { lstatSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { lstatSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { STORAGE_IN_USE } from '@tocsin/common/errors/disk.errors';
@@ -57,6 +57,16 @@ describe('lockDirectory', () => {
     holder.child.kill('SIGSTOP');
     for (let attempt = 0; attempt < 20; attempt++)
       await expect(lockDirectory(folder)).rejects.toThrow(`pid ${holder.pid}`);
+  });
+
+  it.each([
+    ['made absolute', (link: string) => symlinkSync('/old/data/lock/7:holder-723b55117e84.sock', link)],
+    ['turned into a file', (link: string) => writeFileSync(link, '7:holder-723b55117e84.sock')],
+  ])('takes over a link that copying the directory has %s', async (_, create) => {
+    makeDirectory(join(folder, 'lock'));
+    create(join(folder, 'lock', 'holder-1'));
+    await startHolder();
+    await expect(lockDirectory(folder)).rejects.toMatchObject({ code: STORAGE_IN_USE });
   });
 
   it('works on a full disk', async () => {

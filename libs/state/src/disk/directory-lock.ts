@@ -7,7 +7,6 @@ import { dirname, join, resolve } from 'node:path';
 import { AppError } from '@tocsin/common/errors/app-error';
 import { STORAGE_IN_USE } from '@tocsin/common/errors/disk.errors';
 import { getErrorCode } from '@tocsin/common/errors/error-code';
-import { ascending } from '@tocsin/common/order';
 
 /** A lock that ends with `release`, or with the process. */
 export interface DirectoryLock {
@@ -18,7 +17,6 @@ export interface DirectoryLock {
  * A process that has locked a directory. It listens on `socket`, which is absolute or relative to the lock directory.
  */
 interface Holder {
-  number: number;
   socket: string;
   pid: number;
 }
@@ -48,18 +46,20 @@ export async function lockDirectory(path: string): Promise<DirectoryLock> {
   const { server, socket } = await listen(directory);
   try {
     for (;;) {
-      const holder = listHolders(directory).at(-1);
+      const last = listNumbers(directory).at(-1) ?? 0;
+      const holder = readHolder(directory, last);
       if (holder && (await isListening(resolve(directory, holder.socket)))) throw inUse(path, holder);
-      const number = (holder?.number ?? 0) + 1;
+      const number = last + 1;
       if (!takeNumber(directory, number, socket)) continue;
-      const older = listHolders(directory).filter((other) => other.number !== number);
-      if (older.some((other) => other.number > number)) {
+      const older = listNumbers(directory).filter((other) => other !== number);
+      if (older.some((other) => other > number)) {
         // Another process took over in the meantime.
         rmSync(getLinkPath(directory, number));
         continue;
       }
-      for (const { number: old, socket: dead } of older) {
-        rmSync(resolve(directory, dead), { force: true });
+      for (const old of older) {
+        const dead = readHolder(directory, old);
+        if (dead) rmSync(resolve(directory, dead.socket), { force: true });
         rmSync(getLinkPath(directory, old), { force: true });
       }
       ownSockets.add(socket);
@@ -122,30 +122,25 @@ async function isListening(socketPath: string): Promise<boolean> {
   return error !== 'ECONNREFUSED' && error !== 'ENOENT';
 }
 
-const LINK = /^holder-(\d+)$/;
+const LINK = /^holder-([1-9]\d*)$/;
 
 function getLinkPath(directory: string, number: number): string {
   return join(directory, `holder-${number}`);
 }
 
-/** Lists all holders in ascending order. The last one is the current holder. */
-function listHolders(directory: string): Holder[] {
-  return readdirSync(directory)
-    .flatMap((name) => {
-      const number = LINK.exec(name)?.[1];
-      const [, pid, socket] =
-        (number !== undefined && /^(\d+):(.+)$/.exec(readLinkTarget(join(directory, name)))) || [];
-      return socket === undefined ? [] : [{ number: Number(number), pid: Number(pid), socket }];
-    })
-    .sort(ascending('number'));
+/** Lists the numbers that are taken, in ascending order. The last one is that of the current holder. */
+function listNumbers(directory: string): number[] {
+  const numbers = readdirSync(directory).flatMap((name) => LINK.exec(name)?.[1] ?? []);
+  return numbers.map(Number).sort((a, b) => a - b);
 }
 
-/** Returns the target of a symbolic link, or '' if the link has been removed in the meantime. */
-function readLinkTarget(link: string): string {
+/** Returns null if the link is gone, or if a program that copied the directory has rewritten it or made it a file. */
+function readHolder(directory: string, number: number): Holder | null {
   try {
-    return readlinkSync(link);
+    const [, pid, socket] = /^(\d+):(.+)$/.exec(readlinkSync(getLinkPath(directory, number))) ?? [];
+    return socket === undefined ? null : { pid: Number(pid), socket };
   } catch {
-    return '';
+    return null;
   }
 }
 
