@@ -48,7 +48,8 @@ export function parseMatcherSets(text: string): Silence['matcherSets'] {
     MATCHER_SET.lastIndex = start;
     const [set] = MATCHER_SET.exec(text) ?? [];
     if (set === undefined) break;
-    const parsed = parseMatchers(set, 'fallback');
+    // Compiling the regexes would take most of the time, and they were checked when the silence was created.
+    const parsed = parseMatchers(set, 'fallback', 'unchecked');
     if (parsed.ok) sets.push(parsed.matchers.map(({ name, op, value }) => ({ name, op, value })));
   }
   return sets;

@@ -269,16 +269,22 @@ export class EventLog {
   ): AsyncGenerator<TimelineBatch[]> {
     const isInRange = ({ id }: TimelineBatch): boolean =>
       (after === null || compareIds(id, after) > 0) && (before === null || compareIds(id, before) < 0);
-    for (const some of chunk(ids, BLOCKS_PER_READ)) {
-      const contents = await this.store.blocks.read(some);
-      for (const [at, id] of some.entries()) {
+    for await (const blocks of readAhead(this.readBlocks(ids))) {
+      for (const { id, data } of blocks) {
         signal?.throwIfAborted();
-        const data = contents[at];
         const batches = data && this.unreadable.read(`${this.name}-blocks`, id, () => unpackBlock(id, data));
         if (batches) yield (isNewestFirst ? batches.reverse() : batches).filter(isInRange);
         else onSkipped?.();
         await pause();
       }
+    }
+  }
+
+  /** Yields a few blocks at a time. The data is null if a block has been deleted. */
+  private async *readBlocks(ids: readonly string[]): AsyncGenerator<{ id: string; data: Uint8Array | null }[]> {
+    for (const some of chunk(ids, BLOCKS_PER_READ)) {
+      const contents = await this.store.blocks.read(some);
+      yield some.map((id, at) => ({ id, data: contents[at] ?? null }));
     }
   }
 

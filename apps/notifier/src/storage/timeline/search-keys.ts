@@ -4,7 +4,10 @@ import { type EndedAlert, getDeliveryDetail, listEndedAlerts } from '@tocsin/api
 import type { TimelineEvent } from './timeline-event';
 
 /** Up to this many keys, searching a block for each one is faster than looking up each key of the block. */
-const FEW_KEYS = 16;
+const FEW_KEYS = 8;
+
+/** The low bits of a checksum, by which a table rules out most keys several times faster than a `Set` does. */
+const LOW_BITS = 0xffff;
 
 /** Returns the search key of a label. */
 export function toLabelKey(name: string, value: string): string {
@@ -45,7 +48,14 @@ export function createKeyTest(keys: Iterable<string>): (blockKeys: Int32Array) =
   const checksums = Array.from(keys, toChecksum);
   if (checksums.length <= FEW_KEYS) return (blockKeys) => checksums.some((checksum) => blockKeys.includes(checksum));
   const wanted = new Set(checksums);
-  return (blockKeys) => blockKeys.some((checksum) => wanted.has(checksum));
+  const mayBeWanted = new Uint8Array(LOW_BITS + 1);
+  for (const checksum of wanted) mayBeWanted[checksum & LOW_BITS] = 1;
+  return (blockKeys) => {
+    for (const checksum of blockKeys) {
+      if (mayBeWanted[checksum & LOW_BITS] === 1 && wanted.has(checksum)) return true;
+    }
+    return false;
+  };
 }
 
 function toChecksum(key: string): number {
