@@ -220,8 +220,13 @@ export class DiskStore extends MemoryStore {
     return newer.map((write, at) => (write ? (write[2] ?? undefined) : stored[at]));
   }
 
-  private async requestBlocks<Value>(request: BlockRequest): Promise<Value[]> {
-    const send = () => this.waitForDisk(() => this.writer.requestBlocks<Value>(request));
+  private requestBlocks<Value>(request: BlockRequest): Promise<Value[]> {
+    return this.waitForDisk(() => this.sendBlockRequest<Value>(request));
+  }
+
+  /** Reports a corrupt file even if the caller has stopped waiting, because salvaging a large one takes seconds. */
+  private async sendBlockRequest<Value>(request: BlockRequest): Promise<Value[]> {
+    const send = () => this.writer.requestBlocks<Value>(request);
     try {
       return await send();
     } catch (error) {

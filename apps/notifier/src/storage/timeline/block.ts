@@ -86,6 +86,7 @@ function listEvents({ text }: TimelineBatch): TimelineEvent[] {
 
 /** Decodes the index of a block. Throws if it is corrupt or of an unknown version. */
 export function decodeIndex({ index }: ListedBlock): BlockIndex {
+  if (index.length < CHECKSUM_BYTES) throw new Error('the index of a block is missing');
   const bytes = Buffer.from(index.buffer, index.byteOffset, index.length);
   const content = bytes.subarray(CHECKSUM_BYTES);
   if (bytes.readUInt32LE() !== crc32(content)) throw new Error('the index of a block has a wrong checksum');
