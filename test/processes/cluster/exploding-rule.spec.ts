@@ -66,3 +66,22 @@ it('an evaluator with a small heap fails only the rule whose series explode, and
   expect(await countFlood()).toBe(1_500);
   expect(evaluator.process.hasEnded).toBe(false);
 });
+
+it('an evaluator keeps a quarter of its spare heap free if many rules together exceed their budget', async () => {
+  const [redis, datasource] = await Promise.all([started.add(startRedis()), started.add(FakeQueryApi.start())]);
+  // The 75 alerts of each rule count as 1 MiB.
+  datasource.setResults((expr) => (expr === 'flood' ? pods(75) : []));
+  const annotations = { text: 'x'.repeat(2_000) };
+  const floods = Array.from({ length: 60 }, (_, at) => ({ alert: `Flood${at}`, expr: 'flood', annotations }));
+  const rules = JSON.stringify({ groups: [{ name: 'pods', interval: '2s', rules: floods }] });
+  const env = { NODE_OPTIONS: '--max-old-space-size=100' };
+  const evaluator = await started.add(startEvaluator({ rules, datasourceUrl: datasource.url, redis, env }));
+  const countFailed = async (): Promise<number> => {
+    const response = await fetch(`${evaluator.evaluatorUrl}/api/v1/rules?exclude_alerts=true`);
+    return (await response.text()).split('memory limit with 75 series').length - 1;
+  };
+
+  await waitFor('the memory limit', async () => (await countFailed()) > 0);
+  // The budget is 39 of the spare 52 MiB, and no rule may take all that is left.
+  expect(floods.length - (await countFailed())).toBe(38);
+});
