@@ -9,6 +9,7 @@ import { DAY_MS, HOUR_MS } from '@tocsin/common/time/units';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { Requires } from '@tocsin/http/server/access/access.decorator';
 import { Operation } from '@tocsin/http/server/operation.decorator';
+import { RouteFlags } from '@tocsin/http/server/route-flags.controller';
 import { formatMatcher } from '@tocsin/labels/matchers/matcher';
 import type { GroupIndex } from '../../dispatch/groups';
 import type { Route } from '../../routing/route';
@@ -28,6 +29,7 @@ export class ConfigController {
 
   @Get('config')
   @Requires('viewer')
+  @RouteFlags({ hasOwnLimit: true })
   @Operation({
     id: 'getConfig',
     summary: 'Returns the running configuration, without secrets',
