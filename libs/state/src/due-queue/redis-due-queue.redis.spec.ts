@@ -66,6 +66,22 @@ describe('RedisDueQueue', () => {
     expect(counts).toEqual([0, 256, 0, 256, 0, 88]);
   });
 
+  it('checks all partitions after its subscription was interrupted', async () => {
+    const clock = new FakeClock();
+    const queue = new RedisDueQueue({ queue: 'q', redis: redis.connect(), keys: redis.keys, clock });
+    await queue.start();
+    const capacities = ['a', 'b'].map((partition) => ({ partition, max: 1 }));
+    const claimIds = async () => (await queue.claim(capacities, 4_000)).claims.map(({ id }) => id);
+    await claimIds();
+    await redis.admin.zadd(redis.keys.due('q', 'b'), clock.nowMs(), 'unannounced');
+    expect(await claimIds()).toEqual([]);
+    const subscribers = String(await redis.admin.client('LIST', 'TYPE', 'PUBSUB'));
+    const [, id = ''] = new RegExp(`^id=(\\d+) .* name=${redis.prefix} `, 'm').exec(subscribers) ?? [];
+    await redis.admin.client('KILL', 'ID', id);
+    await expect.poll(claimIds).toEqual(['unannounced']);
+    await queue.stop();
+  });
+
   it('wakes the other instances when it puts a member back as it was', async () => {
     const clock = new FakeClock();
     const open = () => new RedisDueQueue({ queue: 'q', redis: redis.connect(), keys: redis.keys, clock });

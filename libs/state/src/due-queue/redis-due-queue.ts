@@ -89,6 +89,7 @@ export class RedisDueQueue implements DueQueue {
 
   /** Subscribes to work added by other processes. */
   async start(): Promise<void> {
+    this.options.redis.onResubscribed(() => this.firstDue.forget());
     await this.options.redis.subscribe(this.wakeChannel, this.onWake);
   }
 

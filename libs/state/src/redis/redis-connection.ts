@@ -46,6 +46,8 @@ export class RedisConnection {
   private readonly reasons = new Set<string>();
   private readonly forbiddenListeners: (() => void)[] = [];
   private readonly outOfMemoryListeners: (() => void)[] = [];
+  private readonly resubscribedListeners: (() => void)[] = [];
+  private mayHaveMissedMessages = false;
 
   constructor(private readonly options: RedisConnectionOptions) {
     this.commands = this.connect({
@@ -82,6 +84,11 @@ export class RedisConnection {
     if (this.subscriber?.status === 'ready') this.subscriber.unsubscribe(channel).catch(() => undefined);
   }
 
+  /** Calls `listener` when the subscriptions work again after a gap, in which messages may have been lost. */
+  onResubscribed(listener: () => void): void {
+    this.resubscribedListeners.push(listener);
+  }
+
   /** Calls `listener` when Redis does not allow a command, on any connection. */
   onForbidden(listener: () => void): void {
     this.forbiddenListeners.push(listener);
@@ -106,6 +113,7 @@ export class RedisConnection {
     // ioredis's own resubscription throws an uncatchable error if the permission to subscribe has been revoked.
     const client = this.connect({ maxRetriesPerRequest: null, autoResubscribe: false });
     client.on('ready', () => void this.subscribeAgain(client));
+    client.on('close', () => (this.mayHaveMissedMessages = true));
     client.on('message', (channel: string, message: string) => {
       callListeners(this.listeners.get(channel) ?? [], message);
     });
@@ -115,10 +123,17 @@ export class RedisConnection {
   private async subscribeAgain(subscriber: RedisClient): Promise<void> {
     const channels = [...this.listeners.keys()];
     if (channels.length === 0 || subscriber.status === 'end') return;
-    await subscriber.subscribe(...channels).catch(() => this.subscribeLater(subscriber));
+    try {
+      await subscriber.subscribe(...channels);
+    } catch {
+      return this.subscribeLater(subscriber);
+    }
+    if (this.mayHaveMissedMessages) callListeners(this.resubscribedListeners);
+    this.mayHaveMissedMessages = false;
   }
 
   private subscribeLater(subscriber: RedisClient): void {
+    this.mayHaveMissedMessages = true;
     setTimeout(() => void this.subscribeAgain(subscriber), SUBSCRIBE_AGAIN_MS).unref();
   }
 
