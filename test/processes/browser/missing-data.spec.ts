@@ -115,12 +115,18 @@ describe('missing data', () => {
 });
 
 describe('the strips about the evaluator', () => {
-  it('name jobs without data in one line, and Redis once', async () => {
+  it('name jobs without data in one line, only those of a filter, and Redis once', async () => {
     const { page } = await openPage(browser, 'about:blank');
     const since = new Date().toISOString();
     const jobsWithoutData = ['node', '', 'mysql', 'redis'].map((job) => ({ job, since, keptAlerts: 3 }));
-    const changes = { evaluator: { jobsWithoutData, outageSince: since }, redisUnavailableSince: Date.parse(since) };
-    const hello = { resumed: false, now: since, alerts: 0, groups: 0, silences: 0 };
+    const labels = { alertname: 'ReplicaLag', job: 'mysql', team: 'db' };
+    const alerts = [{ fingerprint: '1', labels, annotations: { tocsin_no_data: 'down' }, startsAt: 0, groups: [] }];
+    const changes = {
+      alerts,
+      evaluator: { jobsWithoutData, outageSince: since },
+      redisUnavailableSince: Date.parse(since),
+    };
+    const hello = { resumed: false, now: since, alerts: 1, groups: 0, silences: 0 };
     const events = Object.entries({ hello, changes, ready: {} }).map(
       ([name, data]) => `id: 1\nevent: ${name}\ndata: ${JSON.stringify(data)}\n\n`,
     );
@@ -138,6 +144,12 @@ describe('the strips about the evaluator', () => {
       'Redis unavailable since 07:25. In outage mode, notifications may be late or duplicated. New silences and acknowledgements apply only on the notifier that receives them. Rules are still evaluated. Check Redis.',
     ]);
     await checkLayout(page, 'jobs without data');
+    await page.goto(`${tocsin.url}/#/alerts?filter=team%3Ddb`);
+    await page.getByRole('button', { name: 'Keep as my filter' }).click();
+    await page.getByText(/^No data from job mysql since .* 1 alert keeps firing/).waitFor();
+    await page.goto(`${tocsin.url}/#/alerts?filter=team%3Dweb`);
+    await page.getByRole('button', { name: 'Keep as my filter' }).click();
+    await page.getByText('No data from').waitFor({ state: 'detached' });
     await page.context().close();
   });
 

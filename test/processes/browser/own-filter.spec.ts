@@ -73,7 +73,27 @@ describe("a user's own filter", () => {
   it("keeps the team's own failures in sight", async () => {
     await filterBy('WebDown');
     await page.getByText('No one was notified of WebDown').waitFor();
-    await link('Receivers 1 failed').waitFor();
+    await link('Receivers 1 failed').locator('[data-severity=critical]').waitFor();
+  });
+
+  it('keeps warning during a look at silenced alerts', async () => {
+    await filterBy('team=web @state=silenced');
+    await banner().getByText('hides 3 active alerts.').waitFor();
+    await link('Alerts 2 critical').waitFor();
+    await link('2 critical alerts').click();
+    await expect.poll(listed).toHaveLength(2);
+  });
+
+  it('is replaced by a saved view', async () => {
+    const views = JSON.stringify([{ name: 'Databases', address: '#/alerts?filter=team%3D~"(%3Fi)(DB)%2B"' }]);
+    await page.evaluate(`localStorage.setItem('tocsin.views', ${JSON.stringify(views)})`);
+    await page.reload();
+    await filterBy('team=web');
+    await link('Alerts 2 critical').waitFor();
+    await page.getByRole('button', { name: 'Saved views' }).click();
+    await page.getByRole('menuitem', { name: 'Databases' }).click();
+    await link('Alerts 1 critical').waitFor();
+    await expect.poll(listed).toEqual(['DbDown']);
   });
 
   it("neither hides the alerts of a notification's link nor is replaced by the link", async () => {
@@ -147,5 +167,18 @@ describe('one team among others', () => {
     await page.setViewportSize({ width: 1200, height: 800 });
     await link('Status').click();
     await page.getByText('Failing: web. 1 other receiver has no failures.').waitFor();
+  });
+
+  it("sees no red for another team's broken rules and past failures", async () => {
+    const overLimit = critical('TocsinRuleOverLimit', 'web');
+    await postAlerts(tocsin.url, [overLimit, anAlert({ alertname: 'TocsinRuleFailing', rule: 'WebSlow' })]);
+    await page.getByText('No one was notified of 3 critical alerts').waitFor();
+    await link('Rules 1 failing').locator('[data-severity=critical]').waitFor();
+    await filterBy('team=db');
+    await link('Rules 1 failing').locator('[data-severity=warning]').waitFor();
+    expect(await page.getByText('No one was notified').count()).toBe(0);
+    await postAlerts(tocsin.url, toResolved([overLimit]));
+    await banner().getByText('hides 3 active alerts').waitFor();
+    await link('Receivers').waitFor();
   });
 });

@@ -5,12 +5,13 @@ import { formatAddress } from '../browser/address';
 import { useAddress } from '../browser/use-address';
 import { FilterIcon } from '../components/icons';
 import { formatLargeCount } from '../components/texts';
-import { isFromLink, setOwnFilter, useOwnAlerts, useOwnFilter } from '../features/filter/own-filter';
+import { isFromLink, setOwnFilter, useOwnFilter } from '../features/filter/own-filter';
 import { isRegexEngineLoading } from '../features/filter/regex-engine';
-import { formatTerms } from '../features/filter/term';
+import { createAlertFilter, formatTerms, hasAge } from '../features/filter/term';
 import { useFilter } from '../features/filter/use-filter';
-import { isAboutTocsin, listActiveAlerts, TOCSIN_PREFIX } from '../live/alert-properties';
+import { ABOUT_TOCSIN_FILTER, isAboutTocsin, listActiveAlerts } from '../live/alert-properties';
 import { useLive } from '../live/use-live';
+import { useNow } from '../time/times';
 import classes from './shell.module.css';
 
 /** Says on every screen that the user's own filter is on and how much it hides, or that a link has filtered the list. */
@@ -56,8 +57,10 @@ function Notice({ action, onAction, children }: { action: string; onAction: () =
 
 function HiddenAlerts() {
   const live = useLive();
-  const { active } = useOwnAlerts(live);
+  const { terms } = useOwnFilter();
+  const nowMs = useNow(hasAge(terms) ? 10_000 : 86_400_000);
   const all = listActiveAlerts(live);
+  const active = all.filter(createAlertFilter(terms, live.groups, nowMs));
   if (all.length === active.length) return 'is on.';
   const hidden = `hides ${formatLargeCount(all.length - active.length, 'active alert')}`;
   const faults = countIf(all, isAboutTocsin) - countIf(active, isAboutTocsin);
@@ -65,7 +68,7 @@ function HiddenAlerts() {
   return (
     <>
       {hidden}, including{' '}
-      <a href={formatAddress(['alerts'], [['filter', `alertname=~"${TOCSIN_PREFIX}.*"`]])}>
+      <a href={formatAddress(['alerts'], [['filter', ABOUT_TOCSIN_FILTER]])}>
         <strong>{faults} about Tocsin itself</strong>
       </a>
       .

@@ -35,11 +35,13 @@ export function Navigation({ current, onHelp }: { current: string; onHelp: () =>
   const problems = failedNotifications + failingRules + targetsDown + statusProblems;
   const { data: report } = useShadowReport();
   const differences = report === undefined ? 0 : countDifferences(report);
+  // Rules and targets may be any team's, so a user with a filter doesn't see them in red.
+  const isUnfiltered = terms.length === 0;
   const countsByPath: Record<string, ReactNode> = {
     comparison: <Count count={differences} word={plural(differences, 'difference')} />,
     alerts: <Count count={critical} word="critical" isRed />,
-    rules: <Count count={failingRules} word="failing" isRed />,
-    targets: <Count count={targetsDown} word="down" isRed />,
+    rules: <Count count={failingRules} word="failing" isRed={isUnfiltered} />,
+    targets: <Count count={targetsDown} word="down" isRed={isUnfiltered} />,
     receivers: <Count count={failedNotifications} word="failed" isRed />,
     status: <Count count={statusProblems} word={plural(statusProblems, 'problem')} />,
   };
@@ -73,7 +75,7 @@ export function Navigation({ current, onHelp }: { current: string; onHelp: () =>
 }
 
 /** Renders a badge such as "3 failed". In the menu bar, CSS hides the word from everyone but screen readers. */
-function Count({ count, word, isRed }: { count: number; word: string; isRed?: true }) {
+function Count({ count, word, isRed }: { count: number; word: string; isRed?: boolean }) {
   if (count === 0) return null;
   const number = count === Infinity ? '10+' : String(count);
   return (

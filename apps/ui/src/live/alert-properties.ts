@@ -31,11 +31,17 @@ export function countFailuresOutside(alerts: readonly Alert[], all: AlertsAndGro
 }
 
 /** The start of the names of Tocsin's alerts about itself. */
-export const TOCSIN_PREFIX = 'Tocsin';
+const TOCSIN_PREFIX = 'Tocsin';
+/** These alerts carry the labels of one rule, so they belong to that rule's team. */
+const TEAM_ALERTS = ['TocsinRuleNoData', 'TocsinRuleOverLimit'];
+
+/** The filter that lists the alerts for which `isAboutTocsin` is true. */
+export const ABOUT_TOCSIN_FILTER = `{alertname=~"${TOCSIN_PREFIX}.*",alertname!~"${TEAM_ALERTS.join('|')}"}`;
 
 /** Returns whether an alert is about Tocsin itself, which concerns every team. */
 export function isAboutTocsin({ labels }: Alert): boolean {
-  return readAlertName(labels).startsWith(TOCSIN_PREFIX);
+  const name = readAlertName(labels);
+  return name.startsWith(TOCSIN_PREFIX) && !TEAM_ALERTS.includes(name);
 }
 
 /** Returns why an alert has no data, such as "target db1:9100 is down", or undefined if its data is arriving. */

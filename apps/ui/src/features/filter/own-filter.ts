@@ -2,17 +2,15 @@
 // screen. Any other filter in that screen's URL came from a link, and narrows only the list.
 import type { Alert } from '@tocsin/api/live-events';
 import { getOrAdd } from '@tocsin/common/collections';
-import { useMemo } from 'react';
 import { formatAddress, type Params } from '../../browser/address';
 import { readStored, writeStored } from '../../browser/local-storage';
 import { SharedValue, useSharedValue } from '../../browser/shared-value';
 import { replaceParams } from '../../browser/use-address';
 import { isActive } from '../../live/alert-properties';
 import type { AlertsAndGroups } from '../../live/snapshot';
-import { useNow } from '../../time/times';
 import { type AddressFilter, filterValues, hasFilter, parseFilterParams, withFilterParams } from './filter-params';
 import { regexEngineLoaded } from './regex-engine';
-import { createAlertFilter, type FilterTerm, hasAge } from './term';
+import { createAlertFilter, type FilterTerm, isOnLabel } from './term';
 
 const FILTER_KEY = 'tocsin.own-filter';
 
@@ -61,6 +59,7 @@ export function formatAlertsAddress(terms: readonly FilterTerm[]): string {
 
 /** The alerts that match the user's own filter, or all alerts if `terms` is empty. */
 export interface OwnAlerts {
+  /** The filter's terms, without those about an alert's state or age. */
   readonly terms: readonly FilterTerm[];
   readonly alerts: readonly Alert[];
   /** Those of `alerts` that are neither acknowledged nor suppressed. */
@@ -70,17 +69,20 @@ export interface OwnAlerts {
 /** Lets the menu, the banners, and the tab's icon share one pass over the alerts of each update. */
 const resultsByFilter = new WeakMap<readonly FilterTerm[], WeakMap<AlertsAndGroups, OwnAlerts>>();
 
-/** Applies the user's own filter to a snapshot. */
+/** Returns the user's alerts in a snapshot. */
 export function useOwnAlerts(snapshot: AlertsAndGroups): OwnAlerts {
-  const { terms } = useOwnFilter();
-  const nowMs = useNow(hasAge(terms) ? 10_000 : 86_400_000);
-  return useMemo(() => {
-    const select = (): OwnAlerts => {
-      const alerts = snapshot.alerts.filter(createAlertFilter(terms, snapshot.groups, nowMs));
-      return { terms, alerts, active: alerts.filter((alert) => isActive(alert, snapshot.groups)) };
-    };
-    if (hasAge(terms)) return select();
-    const results = getOrAdd(resultsByFilter, terms, () => new WeakMap<AlertsAndGroups, OwnAlerts>());
-    return getOrAdd(results, snapshot, select);
-  }, [snapshot, terms, nowMs]);
+  const filter = useOwnFilter();
+  const results = getOrAdd(resultsByFilter, filter.terms, () => new WeakMap<AlertsAndGroups, OwnAlerts>());
+  return getOrAdd(results, snapshot, () => {
+    const terms = filter.terms.filter(isAboutOwner);
+    // None of these terms depends on the time.
+    const alerts = snapshot.alerts.filter(createAlertFilter(terms, snapshot.groups, 0));
+    return { terms, alerts, active: alerts.filter((alert) => isActive(alert, snapshot.groups)) };
+  });
+}
+
+/** Returns whether a term can tell whose an alert is. A look at silenced alerts must not turn off every warning. */
+export function isAboutOwner(term: FilterTerm): boolean {
+  if (term.kind !== 'matcher') return term.kind === 'text';
+  return ['@receiver', '@route'].includes(term.matcher.name) || isOnLabel(term);
 }

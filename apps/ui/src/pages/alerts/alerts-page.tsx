@@ -266,6 +266,7 @@ function isHeartbeat({ labels }: Alert): boolean {
  */
 function NoAlerts({ isLinked, hidden }: { isLinked: boolean; hidden: number }) {
   const { terms, setTerms } = useFilter();
+  const own = useOwnFilter();
   // Without a filter, the list is empty only beside an open panel or dialog. `QuietScreen` follows when that closes.
   if (terms.length === 0) return <EmptyState title="No alerts to show" />;
   return (
@@ -280,7 +281,7 @@ function NoAlerts({ isLinked, hidden }: { isLinked: boolean; hidden: number }) {
           )}
         </p>
         <Button size="xs" mt="sm" onClick={() => setTerms([])}>
-          Clear filter
+          {isLinked && own.terms.length > 0 ? 'Back to your filter' : 'Clear filter'}
         </Button>
       </EmptyState>
       {isLinked && <PastAlerts terms={terms} />}

@@ -9,7 +9,7 @@ import { CloseIcon } from '../../components/icons';
 import { LabelList } from '../../features/filter/label-list';
 import { type Facet, listSelectedValues, withoutValues, withValueToggled } from '../../features/filter/facets';
 import { parseFilterParams, withFilterParams } from '../../features/filter/filter-params';
-import { formatAlertsAddress, setOwnFilter, useOwnFilter } from '../../features/filter/own-filter';
+import { formatAlertsAddress, isAboutOwner, setOwnFilter, useOwnFilter } from '../../features/filter/own-filter';
 import { loadRegexEngine } from '../../features/filter/regex-engine';
 import { createEqualityTerm, type FilterTerm } from '../../features/filter/term';
 import { useFilter } from '../../features/filter/use-filter';
@@ -31,7 +31,7 @@ export function CriticalCount({ found: { critical } }: Pick<Props, 'found'>) {
   const values = unique(critical.map(({ labels }) => getLabel(labels, 'severity')));
   const terms = values.reduce<readonly FilterTerm[]>(
     (all, value) => withValueToggled(all, 'severity', value, 'only'),
-    withoutValues(own.terms, 'severity'),
+    withoutValues(own.terms.filter(isAboutOwner), 'severity'),
   );
   return (
     <a className={classes.critical} data-severity="critical" href={formatAlertsAddress(terms)}>
@@ -114,7 +114,8 @@ const VIEWS_KEY = 'tocsin.views';
 async function openView({ address }: SavedView): Promise<void> {
   const { params } = parseAddress(address);
   if (parseFilterParams(params).errors.length > 0) await loadRegexEngine();
-  setOwnFilter(parseFilterParams(params).terms);
+  const { terms, errors } = parseFilterParams(params);
+  if (errors.length === 0) setOwnFilter(terms);
   replaceParams(params);
 }
 
