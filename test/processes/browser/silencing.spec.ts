@@ -291,7 +291,7 @@ describe('the filter', () => {
     await expect.poll(activeCount).toBe('3');
     await button('web 1').click();
     await expect.poll(activeCount).toBe('4');
-    await page.getByText('team=~"db|web"').waitFor();
+    await page.getByRole('main').getByText('team=~"db|web"').waitFor();
     await button('db 3').click();
     await expect.poll(activeCount).toBe('1');
   });
