@@ -3,7 +3,7 @@
 image:
   # Use your own registry, because the image isn't published yet.
   repository: registry.example.com/tocsin
-  tag: 0.6.0
+  tag: 0.7.0
 
 livenessProbe:
   httpGet: { path: /-/healthy, port: http }

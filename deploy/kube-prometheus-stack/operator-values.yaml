@@ -7,7 +7,7 @@ alertmanager:
       # Use your own registry, because the image isn't published yet.
       registry: registry.example.com
       repository: tocsin
-      tag: 0.6.0
+      tag: 0.7.0
     # The Alertmanager version that Tocsin is compatible with. Without it, the operator would use the image tag.
     version: v0.35.1
     # Tocsin needs more memory than Alertmanager. This is enough for thousands of alerts: docs/sizing.md.

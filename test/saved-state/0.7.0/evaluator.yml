@@ -1,0 +1,2 @@
+remote_write:
+  - { name: store, url: "http://receivers.invalid/write" }
