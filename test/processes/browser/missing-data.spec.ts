@@ -147,7 +147,7 @@ describe('the strips about the evaluator', () => {
     await page.goto(`${tocsin.url}/#/alerts?filter=team%3Ddb`);
     await page.getByRole('button', { name: 'Keep as my filter' }).click();
     await page.getByText(/^No data from job mysql since .* 1 alert keeps firing/).waitFor();
-    await page.goto(`${tocsin.url}/#/alerts?filter=team%3Dweb`);
+    await page.goto(`${tocsin.url}/#/alerts?filter=${encodeURIComponent('team=web')}`);
     await page.getByRole('button', { name: 'Keep as my filter' }).click();
     await page.getByText('No data from').waitFor({ state: 'detached' });
     await page.context().close();

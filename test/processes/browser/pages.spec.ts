@@ -340,7 +340,10 @@ describe('the receivers page', () => {
 
   it('says if a notification could not be tried', async () => {
     const failed = { id: 'a', integration: 'team/webhook/0', groupLabels: {}, attempts: 0, error: 'maintenance' };
-    const json = { failedNotifications: [{ ...failed, failedAt: new Date().toISOString() }], next: null };
+    const json = {
+      failedNotifications: [{ ...failed, receiver: 'team', failedAt: new Date().toISOString() }],
+      next: null,
+    };
     await page.route('**/failed-notifications?*', (route) => route.fulfill({ json }));
     await page.goto(`${notifier.url}/#/receivers`);
     await page.getByText(/^Webhook failed at .+ before an attempt could finish: maintenance$/).waitFor();
