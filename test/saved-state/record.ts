@@ -119,6 +119,7 @@ class Recording {
     const waitForKey = (what: string, pattern: RegExp) =>
       waitFor(what, async () => pattern.test(await saveKeys(redis, server.prefix)), { everyMs: 250 });
     await waitForKey('a failover', /"failover\\*":/);
+    await waitForKey('the failed request, which is stored in the background', /:failed-requests.*Failed on a/);
 
     const answers = await this.answers();
     await Promise.all(notifiers.map((notifier) => notifier.kill()));
