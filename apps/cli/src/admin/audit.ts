@@ -10,7 +10,7 @@ const FILTERS = ['login', 'limit'];
 /** Runs `tocsin audit`, which prints who changed what. */
 export const audit: RunCommand = async (flags, _args, console) => {
   const path = `/api/tocsin/v1/audit?${readPeriodQuery(flags, FILTERS, Date.now())}`;
-  const response = await callNotifier<AuditEntries>(flags, { path });
+  const response = await callNotifier<AuditEntries>(flags, { path, expectedField: 'entries' });
   console.out(formatOutput(flags, response, formatEntries));
   const oldest = response.entries.at(-1);
   if (response.hasMore && oldest) console.err(`There are older entries. To see them, add --to=${oldest.at}\n`);

@@ -6,7 +6,7 @@ import { type AlertWithState, compareUrgency, createStateLookup, type ListedAler
 import { labelValue, readAlertName } from '@tocsin/labels/label-set';
 import { formatMatcher } from '@tocsin/labels/matchers/matcher';
 import { getAlertTarget } from '@tocsin/labels/naming/alert-target';
-import { callNotifier } from '../client/call-api';
+import { callNotifier, listFromNotifier } from '../client/call-api';
 import { parseMatcherArguments } from '../command-line/arguments';
 import { type RunCommand, UsageError } from '../command-line/command';
 import { formatAge } from '../command-line/local-time';
@@ -24,7 +24,7 @@ export const listAlerts: RunCommand = async (flags, args, console) => {
   for (const state of STATES) query.set(state, String(isAnyChosen ? flags.isOn(state) : state === 'active'));
   if (flags.isSet('receiver')) query.set('receiver', flags.text('receiver'));
   for (const matcher of parseMatcherArguments(args)) query.append('filter', formatMatcher(matcher));
-  const alerts = await callNotifier<ListedAlert[]>(flags, { path: `/api/v2/alerts?${query}` });
+  const alerts = await listFromNotifier<ListedAlert>(flags, `/api/v2/alerts?${query}`);
   alerts.sort(ascending(({ startsAt }) => Date.parse(startsAt)));
   const addState = createStateLookup(flags.text('output') === 'json' ? NO_STATES : await fetchStates(flags));
   const toText = (printable: readonly ListedAlert[]): string => {

@@ -24,6 +24,7 @@ export const explain: RunCommand = async (flags, args, console) => {
     method: 'POST',
     path: '/api/tocsin/v1/explain',
     body: { labels: typed, at },
+    expectedField: 'summary',
   });
   const story = flags.text('output') === 'json' ? '' : await fetchStory(flags, explanation);
   const toText = (): string => {

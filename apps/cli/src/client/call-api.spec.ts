@@ -3,7 +3,8 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { TestAuthority } from '@tocsin/http/testing/certificates';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { tocsin } from '../testing/fake-server';
 import { callApi, ResponseError } from './call-api';
 
 describe('callApi', () => {
@@ -182,5 +183,30 @@ describe('callApi with --http.config.file', () => {
     await expect(call(file('good.yml', '{}'), url.replace('//', '//me:pw@'))).rejects.toThrow(
       'cannot be used together',
     );
+  });
+});
+
+describe('a command that reaches another JSON API', () => {
+  it.each([
+    'ack DiskFull',
+    'alert list',
+    'audit',
+    'explain DiskFull',
+    'failed-notifications list',
+    'oncall',
+    'override list',
+    'report',
+    'silence list',
+    'status',
+    'timeline',
+  ])('says that the address is wrong: %s', async (command) => {
+    const server = createServer((_request, response) => response.end('{"ok":true}'));
+    onTestFinished(() => void server.close());
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    expect(await tocsin(...command.split(' '), `--notifier.url=${url}`)).toMatchObject({
+      code: 1,
+      err: expect.stringContaining(`${url} is not a Tocsin notifier`),
+    });
   });
 });

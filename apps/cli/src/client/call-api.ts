@@ -77,8 +77,15 @@ export async function callNotifier<Response>(flags: FlagValues, call: CliRequest
   const { expectedField } = call;
   const isExpected =
     expectedField === undefined ? response !== undefined : Object.hasOwn(response ?? {}, expectedField);
-  if (!isExpected) throw new UsageError(`${hideUrlSecrets(flags.text('notifier.url'))} is not a Tocsin notifier`);
+  if (!isExpected) throw wrongServerError(flags, 'notifier');
   return response as Response;
+}
+
+/** Like `callNotifier`, for a GET request whose response is an array. */
+export async function listFromNotifier<Item>(flags: FlagValues, path: string): Promise<Item[]> {
+  const response = await callNotifier(flags, { path });
+  if (!Array.isArray(response)) throw wrongServerError(flags, 'notifier');
+  return response as Item[];
 }
 
 /**
@@ -113,10 +120,12 @@ export async function readFromEvaluator<Data>(flags: FlagValues, path: string, f
 
 function readData<Data>(body: string, flags: FlagValues, server: 'notifier' | 'evaluator'): Data {
   const response = parseJson(body) as { status?: string; data?: Data } | null | undefined;
-  if (response?.status !== 'success' || response.data === undefined) {
-    throw new UsageError(`${hideUrlSecrets(flags.text(`${server}.url`))} is not a Tocsin ${server}`);
-  }
+  if (response?.status !== 'success' || response.data === undefined) throw wrongServerError(flags, server);
   return response.data;
+}
+
+function wrongServerError(flags: FlagValues, server: 'notifier' | 'evaluator'): UsageError {
+  return new UsageError(`${hideUrlSecrets(flags.text(`${server}.url`))} is not a Tocsin ${server}`);
 }
 
 /** Returns whether a request failed because the user gave no URL, and nothing listens at the default one. */

@@ -14,6 +14,8 @@ import { formatOutput, formatTitledTable, stripControlCharacters } from '../comm
 
 const PAGE_SIZE = 1_000;
 
+const PATH = '/api/tocsin/v1/failed-notifications';
+
 /** Runs `tocsin failed-notifications list`. */
 export const listFailedNotifications: RunCommand = async (flags, _args, console) => {
   console.out(formatOutput(flags, await loadAll(flags), formatFailedNotifications));
@@ -99,17 +101,15 @@ export function formatFailedNotifications(failed: readonly FailedNotification[])
 async function loadAll(flags: FlagValues): Promise<FailedNotification[]> {
   const all: FailedNotification[] = [];
   for (let cursor: string | null = ''; cursor !== null;) {
-    const query: string = `?limit=${PAGE_SIZE}&cursor=${encodeURIComponent(cursor)}`;
-    const page: FailedNotifications = await request(flags, 'GET', query);
+    const path: string = `${PATH}?limit=${PAGE_SIZE}&cursor=${encodeURIComponent(cursor)}`;
+    const page: FailedNotifications = await callNotifier(flags, { path, expectedField: 'failedNotifications' });
     all.push(...page.failedNotifications);
     cursor = page.next;
   }
   return all.sort((a, b) => (a.failedAt < b.failedAt ? 1 : -1));
 }
 
-/**
- * Sends a request to the API for failed notifications, which keeps its released path. `rest` is appended to that path.
- */
+/** Sends a request to the API for failed notifications. `rest` is appended to its path. */
 function request<Response>(flags: FlagValues, method: 'GET' | 'POST' | 'DELETE', rest: string): Promise<Response> {
-  return callNotifier<Response>(flags, { method, path: `/api/tocsin/v1/failed-notifications${rest}` });
+  return callNotifier<Response>(flags, { method, path: `${PATH}${rest}` });
 }

@@ -29,7 +29,7 @@ export async function followTimeline(
   // A saved position wins over `--from`, which may be relative and would then skip events.
   if (cursor !== null) query.delete('from');
   if (cursorFile === '' && !flags.isSet('from')) {
-    const page = await callNotifier<TimelinePage>(flags, { path: `${PATH}?${query}` });
+    const page = await callNotifier<TimelinePage>(flags, { path: `${PATH}?${query}`, expectedField: 'events' });
     print(page.events.toReversed());
     cursor = page.latest;
   }

@@ -17,7 +17,7 @@ export const timeline: RunCommand = async (flags, args, console) => {
   if (flags.isOn('follow')) return followTimeline(flags, query, console, formatLine);
   if (flags.isSet('cursor-file')) throw new UsageError('--cursor-file requires --follow');
   const path = `/api/tocsin/v1/timeline?${query}`;
-  const page = await callNotifier<TimelinePage>(flags, { path });
+  const page = await callNotifier<TimelinePage>(flags, { path, expectedField: 'events' });
   console.out(formatOutput(flags, page, formatTimeline));
   if (page.next !== null)
     console.err('These are only the latest events. For earlier ones, set --to or raise --limit.\n');

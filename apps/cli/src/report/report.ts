@@ -25,7 +25,8 @@ export const report: RunCommand = async (flags, args, console) => {
   const query = new URLSearchParams({ ...period, location: toIanaName(zone) });
   if (matchers.length > 0) query.set('filter', formatMatchers(matchers));
   const path = `/api/tocsin/v1/report?${query}`;
-  const result = await showSpinner(process.stderr, 'Reading the history', callNotifier<Report>(flags, { path }));
+  const reading = callNotifier<Report>(flags, { path, expectedField: 'people' });
+  const result = await showSpinner(process.stderr, 'Reading the history', reading);
   const format = flags.text('output') === 'markdown' ? formatReportMarkdown : formatReport;
   console.out(formatOutput(flags, result, (shown) => format(shown, { zone, endsNow: toMs >= nowMs })));
   return 0;

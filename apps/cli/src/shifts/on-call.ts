@@ -32,7 +32,7 @@ export const showOnCall: RunCommand = async (flags, [name], console) => {
 /** Returns the notifier's schedules with their shifts. `query` has the parameters of `GET /schedules`. */
 export async function fetchSchedules(flags: FlagValues, query = new URLSearchParams()): Promise<readonly Schedule[]> {
   const path = `/api/tocsin/v1/schedules${query.size > 0 ? `?${query}` : ''}`;
-  const { schedules } = await callNotifier<Schedules>(flags, { path });
+  const { schedules } = await callNotifier<Schedules>(flags, { path, expectedField: 'schedules' });
   return schedules;
 }
 

@@ -42,7 +42,7 @@ export const addOverride: RunCommand = async (flags, [schedule], console) => {
 
 /** Runs `tocsin override list`. */
 export const queryOverrides: RunCommand = async (flags, _, console) => {
-  const { overrides } = await callNotifier<Overrides>(flags, { path: PATH });
+  const { overrides } = await callNotifier<Overrides>(flags, { path: PATH, expectedField: 'overrides' });
   const findZone = await fetchZones(flags);
   console.out(formatOutput(flags, overrides, (listed) => formatOverrides(listed, findZone)));
   return 0;

@@ -1,7 +1,7 @@
 import { type Silence } from '@tocsin/api/silences';
 import { matcherFromApi } from '@tocsin/labels/matchers/api-matcher';
 import { formatMatchers } from '@tocsin/labels/matchers/matcher';
-import { callNotifier, ResponseError } from '../client/call-api';
+import { listFromNotifier, ResponseError } from '../client/call-api';
 import { type Console, type RunCommand } from '../command-line/command';
 import { formatTableTime } from '../command-line/local-time';
 import type { FlagValues } from '../command-line/parse-flags';
@@ -26,7 +26,7 @@ export const applySilences: RunCommand = async (flags, [path = ''], console) => 
   const read = checkSilencesFile(describeInput(path), text, console);
   if (read === null) return 1;
   const { file, locate } = read;
-  const existing = await callNotifier<Silence[]>(flags, { path: '/api/v2/silences' });
+  const existing = await listFromNotifier<Silence>(flags, '/api/v2/silences');
   const steps = planApply(file, existing, flags.isSet('author') ? flags.text('author') : file.name, Date.now());
   const isDryRun = flags.isOn('dry-run');
   let code = 0;

@@ -7,7 +7,7 @@ import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
 import { LOCAL, type Zone } from '@tocsin/go/time/zone';
 import { matcherFromApi, matcherToApi } from '@tocsin/labels/matchers/api-matcher';
 import { formatMatcher } from '@tocsin/labels/matchers/matcher';
-import { callNotifier, callServer } from '../client/call-api';
+import { callNotifier, callServer, listFromNotifier } from '../client/call-api';
 import { printWarnings } from '../client/print-warnings';
 import { forEachId, parseMatcherArguments, parsePairs, getUserName } from '../command-line/arguments';
 import { type Console, type RunCommand, UsageError } from '../command-line/command';
@@ -78,7 +78,7 @@ export function fetchSilences(
     parseMatcherArguments(args).map((matcher): [string, string] => ['filter', formatMatcher(matcher)]),
   );
   for (const state of omittedStates) query.set(state, 'false');
-  return callNotifier<Silence[]>(flags, { path: `/api/v2/silences?${query}` });
+  return listFromNotifier<Silence>(flags, `/api/v2/silences?${query}`);
 }
 
 /**
@@ -186,7 +186,7 @@ function checkOrder(startMs: number, endMs: number): void {
 /** Updates the silences that the server has, and creates the others. Source: `amtool silence import`. */
 export const importSilences: RunCommand = async (flags, files, console) => {
   const silences = indexBy((await Promise.all(files.map(readSilences))).flat(), 'id');
-  const existing = await callNotifier<Silence[]>(flags, { path: '/api/v2/silences' });
+  const existing = await listFromNotifier<Silence>(flags, '/api/v2/silences');
   const known = new Set(existing.map(({ id }) => id));
   return forEachId([...silences.keys()], console, async (id) => {
     const silence = silences.get(id);
