@@ -265,7 +265,7 @@ ${steps.map((name, at) => `      - { after: ${at * 5}s, notify: [receiver: ${nam
     },
   );
 
-  it('two notifiers on a Redis are upgraded one after the other, and rolled back', async () => {
+  it('two notifiers on a Redis are upgraded one after the other, rolled back, and upgraded again', async () => {
     await startSink();
     const redis = await started.add(startRedis());
     const a = await started.add(startNotifier({ config, redis, program: released }));
@@ -295,6 +295,9 @@ ${steps.map((name, at) => `      - { after: ${at * 5}s, notify: [receiver: ${nam
     await b.replaceBy(released);
     await resolve('back', b);
     await expectSilenced('silenced-by-new', b);
+
+    await a.replaceBy(PROGRAM);
+    await expectHistoryKept(history, a);
     await expectNotifiedOnce(['old'], ['only-old', 'new-and-old', 'new', 'back']);
   });
 

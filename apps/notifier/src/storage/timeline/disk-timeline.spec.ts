@@ -90,18 +90,23 @@ describe('DiskTimeline', () => {
     expect(await listNumbers(aLog(reopened).batches())).toEqual(expect.arrayContaining([0, 120, 240]));
   });
 
-  it('keeps the rows of a state that was replaced without its blocks', async () => {
+  it.each([
+    ['a backup', [1, 2, 3, 4], [15, 14, 13, 12, 11, 2, 1, 0]],
+    ['an older copy', [2, 3, 4], [15, 14, 13, 12, 2, 1, 0]],
+  ])('keeps the rows that 0.6.0 wrote after the state was replaced with %s', async (_, rewritten, expected) => {
     const store = new MemoryStore();
     const clock = new FakeClock();
     const first = open(store, clock);
     await appendNumbered(first, 4);
+    const copy = [...store.textTable('timeline').entries()];
     await maintainFully(aLog(first), 0);
-    for (const number of [1, 2, 3, 4]) {
+    for (const { key, value } of copy) store.textTable('timeline').put(key, value);
+    for (const number of rewritten) {
       const event = JSON.stringify({ atMs: 10 + number, kind: 'system', message: '' });
       store.textTable('timeline').put(`00000000000${number}`, `${clock.nowMs() + 1}\n${event}`);
     }
     await appendNumbered(open(store, clock), 1, 15);
-    expect(await listNumbers(aLog(open(store, clock)).batches())).toEqual([15, 14, 13, 12, 11, 2, 1, 0]);
+    expect(await listNumbers(aLog(open(store, clock)).batches())).toEqual(expected);
   });
 
   it('gives way on a full disk down to 16 MiB, unless it must keep everything', async () => {
