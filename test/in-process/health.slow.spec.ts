@@ -5,6 +5,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { startRedis } from '../support/redis';
 import { Started } from '../support/started';
 import { waitFor } from '../support/wait-for';
+import { WebhookSink } from '../support/webhook-sink';
 import { InProcessNotifier } from './support/in-process-notifier';
 import { MovableClock } from './support/movable-clock';
 
@@ -117,6 +118,28 @@ describe('the health checks', () => {
     await expect.poll(listNames).toContain('host-149');
     expect(await listNames()).toHaveLength(100);
     expect(await listNames()).toContain('prometheus-eu');
+  });
+
+  it.each(['disk', 'Redis'])('report a retry from before a restart until it is delivered, with %s', async (storage) => {
+    const sink = await started.add(WebhookSink.start());
+    await sink.behave({ kind: 'status', status: 503, retryAfter: 240 });
+    const config = `route: { receiver: ops, group_wait: 0s, group_interval: 1h }
+receivers: [{ name: ops, webhook_configs: [{ url: '${sink.url}' }] }]`;
+    const redis = storage === 'Redis' ? await started.add(startRedis()) : null;
+    const notifier = await started.add(InProcessNotifier.start(config, new MovableClock(), redis));
+    const delayed = 'Notifications to ops/webhook/0 are delayed';
+    await send(notifier, 'BackupFailed', 'backup');
+    await expect.poll(() => listProblems(notifier)).toContain(delayed);
+
+    await notifier.halt();
+    await notifier.resume();
+    await expect.poll(() => listProblems(notifier)).toContain(delayed);
+    expect(sink.arrivals).toHaveLength(1);
+
+    await sink.behave({ kind: 'accept' });
+    notifier.clock.move(300_000);
+    await notifier.waitForDeliveries();
+    await expect.poll(() => listProblems(notifier)).toEqual([]);
   });
 
   it("show another notifier's failed reload and senders", async () => {

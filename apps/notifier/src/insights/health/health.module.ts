@@ -15,6 +15,7 @@ import { HealthController } from './health.controller';
 import { HealthService } from './health.service';
 import { InstallationFactsService } from './installation-facts.service';
 import { RestartAlertService } from './restart-alert.service';
+import { RetryingIntegrationsService } from './retrying-integrations.service';
 import { ClockAlertService } from './setup/clock-alert.service';
 import { NotifierSetupService } from './setup/notifier-setup.service';
 import { UnfinishedGroupsService } from './unfinished-groups.service';
@@ -44,6 +45,7 @@ import { UnloadedChangesService } from './unloaded-changes.service';
     InstallationFactsService,
     NotifierSetupService,
     RestartAlertService,
+    RetryingIntegrationsService,
     UnloadedChangesService,
   ],
   exports: [EvaluatorStatusService, HealthService, NotifierSetupService],
