@@ -146,7 +146,7 @@ Options of storm, which also takes --peer PATH, --scale, and --write
 Options of faults, which also takes --peer PATH, --vmalert PATH, and --write
   --only NAME,…     none, queries-rejected, queries-dropped, scrapes-dropped, revoked-secret, hanging, two-of-three,
                     slow-receiver, redis-restart, redis-flapping, redis-full, redis-hovering, redis-slow, redis-split
-  --parallel N      how many scenarios run at the same time. Default 7
+  --parallel N      how many scenarios run at the same time. Default 4
 `;
 
 /** Parses the command line. Throws an error with a message for the user. */
@@ -165,7 +165,7 @@ export function parseOptions(args: readonly string[]): BenchOptions | 'help' {
       programs: { type: 'string' },
       hard: { type: 'boolean', default: false },
       memory: { type: 'string', default: '1024' },
-      parallel: { type: 'string', default: '7' },
+      parallel: { type: 'string', default: '4' },
       write: { type: 'boolean', default: false },
       'peer-only': { type: 'boolean', default: false },
       redis: { type: 'boolean', default: false },
