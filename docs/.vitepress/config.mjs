@@ -1,6 +1,6 @@
 // The documentation as a website: `npm run docs`. Pages and files have the same paths as in the repository.
 import { spawnSync } from 'node:child_process';
-import { cpSync, readFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitepress';
@@ -9,6 +9,14 @@ import { menu } from './menu.mjs';
 import { missedSearches, renderForSearch, searchOptions } from './search.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
+
+/** The new URL of each page in docs/ that has been removed. Alerts and examples of earlier releases link to them. */
+const REDIRECTS = {
+  'metrics-storage.html': 'collecting-metrics.html#set-retention-and-limit-cardinality',
+  'pushing.html': 'collecting-metrics.html#push-from-cron-jobs-and-scripts',
+  'remote-write.html': 'collecting-metrics.html#receive-remote-write',
+  'scraping.html': 'collecting-metrics.html#scrape-exporters',
+};
 
 /** Files that are no pages, but linked from pages. */
 const linkedFiles = new Set();
@@ -69,6 +77,9 @@ export default defineConfig({
   },
   async buildEnd({ outDir }) {
     for (const path of linkedFiles) cpSync(root + path, join(outDir, path));
+    for (const [page, url] of Object.entries(REDIRECTS)) {
+      writeFileSync(join(outDir, 'docs', page), `<!doctype html><meta http-equiv="refresh" content="0; url=${url}">`);
+    }
     const problems = [...dead, ...(await missedSearches(outDir))];
     if (problems.length > 0) throw new Error(problems.join('\n'));
   },
