@@ -56,7 +56,11 @@ describe('a store of series in a process', () => {
       Object.assign(expected, acknowledged(program.lines));
       const found = await samplesIn(directory);
       expect(Object.keys(found)).toHaveLength(300);
-      for (const samples of Object.values(found)) expect(samples).toMatchObject(expected);
+      // `toMatchObject` would take minutes for the millions of samples that the full suite compares.
+      const times = Object.keys(expected).map(Number);
+      for (const samples of Object.values(found)) {
+        expect(times.filter((timeMs) => samples[timeMs] !== expected[timeMs])).toEqual([]);
+      }
     }
   });
 
