@@ -1,3 +1,5 @@
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Health } from '@tocsin/api/health';
 import { tocsin } from '@tocsin/cli/testing/fake-server';
 import { SENDERS } from '@tocsin/notifier/ingest/senders/sender-store';
@@ -19,6 +21,9 @@ const CONFIG = `route:
 receivers: [{ name: ops }, { name: pager, webhook_configs: [{ url: 'http://pager.test/' }] }]
 `;
 const BROKEN_CONFIG = CONFIG.replace('receiver: ops', 'receiver: oops');
+
+const configFor = (sink: WebhookSink) => `route: { receiver: ops, group_wait: 0s, group_interval: 1h }
+receivers: [{ name: ops, webhook_configs: [{ url: '${sink.url}' }] }]`;
 
 type Notifier = InProcessNotifier<MovableClock>;
 
@@ -120,13 +125,14 @@ describe('the health checks', () => {
     expect(await listNames()).toContain('prometheus-eu');
   });
 
-  it.each(['disk', 'Redis'])('report a retry from before a restart until it is delivered, with %s', async (storage) => {
+  it.each([
+    [503, 'disk'],
+    [429, 'Redis'],
+  ])('report a retry after a %i across a restart, with %s', async (status, storage) => {
     const sink = await started.add(WebhookSink.start());
-    await sink.behave({ kind: 'status', status: 503, retryAfter: 240 });
-    const config = `route: { receiver: ops, group_wait: 0s, group_interval: 1h }
-receivers: [{ name: ops, webhook_configs: [{ url: '${sink.url}' }] }]`;
+    await sink.behave({ kind: 'status', status, retryAfter: 240 });
     const redis = storage === 'Redis' ? await started.add(startRedis()) : null;
-    const notifier = await started.add(InProcessNotifier.start(config, new MovableClock(), redis));
+    const notifier = await started.add(InProcessNotifier.start(configFor(sink), new MovableClock(), redis));
     const delayed = 'Notifications to ops/webhook/0 are delayed';
     await send(notifier, 'BackupFailed', 'backup');
     await expect.poll(() => listProblems(notifier)).toContain(delayed);
@@ -140,6 +146,18 @@ receivers: [{ name: ops, webhook_configs: [{ url: '${sink.url}' }] }]`;
     notifier.clock.move(300_000);
     await notifier.waitForDeliveries();
     await expect.poll(() => listProblems(notifier)).toEqual([]);
+  });
+
+  it("report a history that can't be opened, and still report failed notifications", async () => {
+    const sink = await started.add(WebhookSink.start());
+    await sink.behave({ kind: 'status', status: 400 });
+    const notifier = await started.add(InProcessNotifier.start(configFor(sink), new MovableClock()));
+    await notifier.halt();
+    // Missing permissions wouldn't stop a test that runs as root.
+    mkdirSync(join(notifier.storagePath, 'history.sqlite'));
+    await notifier.resume();
+    await send(notifier, 'BackupFailed', 'backup');
+    await expect.poll(() => listProblems(notifier)).toEqual(['1 notification failed', "The history can't be read"]);
   });
 
   it("show another notifier's failed reload and senders", async () => {

@@ -128,7 +128,7 @@ export class DeliveryReportService {
     });
     if (pending.lastError === message) return;
     const text = `notification to ${describeIntegration(integration.key)} waits for the receiver's rate limit: ${message}`;
-    this.record(delivery, nowMs, 'system', text, {});
+    this.record(delivery, nowMs, 'system', text, { error: message });
   }
 
   /** Reports that a notifier stopped or crashed before an attempt's outcome was known. See `isInterrupted`. */

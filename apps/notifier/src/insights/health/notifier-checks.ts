@@ -97,6 +97,8 @@ export interface DeliveryFacts {
   readonly waitingPhones: readonly string[];
   /** RFC 3339. Null if the history has no delivered notification. */
   readonly deliveredAt: string | null;
+  /** If true, `retrying`, `unfinishedGroups`, and `deliveredAt` may be out of date. Default: false. */
+  readonly isHistoryUnreadable?: boolean;
 }
 
 /** Checks that notifications arrive. `facts` is null if the state can't be read. */
@@ -126,10 +128,12 @@ export function checkNotifications(facts: DeliveryFacts | null): CheckResult {
     const detail = ['Tocsin switched to the fallback message. Check the log for crashes and for Redis errors.'];
     findings.push({ status: 'warning', title, detail });
   }
-  const detail = deliveredAt === null ? ['None delivered recently'] : ['Last delivered ', { ago: deliveredAt }];
+  const lastDelivery = deliveredAt === null ? ['None delivered recently'] : ['Last delivered ', { ago: deliveredAt }];
+  const detail = facts.isHistoryUnreadable ? ["The history can't be read"] : lastDelivery;
   if (failed > 0) return toResult('notifications', `${failed} failed`, detail, findings);
   if (first !== undefined) return toResult('notifications', 'Retrying', detail, findings);
   if (unfinishedGroups.length > 0) return toResult('notifications', 'Fallback messages', detail, findings);
+  if (facts.isHistoryUnreadable) return toPendingResult('notifications', 'Unknown', detail);
   if (waitingPhones.length > 0) {
     return toResult('notifications', 'A call is waiting', [
       `Waiting for the rate limit of ${formatNames(waitingPhones)}`,
@@ -178,7 +182,11 @@ export function checkMemory(floodSummary: string | null): CheckResult[] {
  * Checks that the state is stored. Returns a result only if it isn't. `redisUnavailableSince` is RFC 3339, and
  * `writeProblem` says why the disk can't be written.
  */
-export function checkStorage(redisUnavailableSince: string | null, writeProblem: string | null): CheckResult[] {
+export function checkStorage(
+  redisUnavailableSince: string | null,
+  writeProblem: string | null,
+  isHistoryUnreadable: boolean,
+): CheckResult[] {
   if (redisUnavailableSince !== null) {
     const since = { time: redisUnavailableSince };
     const detail = [
@@ -189,11 +197,19 @@ export function checkStorage(redisUnavailableSince: string | null, writeProblem:
     const finding: Finding = { status: 'warning', title: 'Redis is unavailable', detail };
     return [toResult('storage', 'Redis unavailable', ['Since ', since], [finding])];
   }
-  if (writeProblem === null) return [];
+  if (writeProblem === null) return isHistoryUnreadable ? [describeUnreadableHistory()] : [];
   // The details after the colon can reveal file paths. They are in the log.
   const detail = [`New silences and acknowledgements are lost at the next restart: ${writeProblem.split(':')[0]}.`];
   const finding: Finding = { status: 'warning', title: "The state can't be saved", detail };
   return [toResult('storage', 'Not saved', ['State is kept in memory only'], [finding])];
+}
+
+function describeUnreadableHistory(): CheckResult {
+  const detail = [
+    'New events and audit entries may be lost, and backups may fail. Check the log, and that Tocsin may access history.sqlite or its Redis keys.',
+  ];
+  const finding: Finding = { status: 'warning', title: "The history can't be read", detail };
+  return toResult('storage', 'History unreadable', ['Notifications are not affected'], [finding]);
 }
 
 /** Checks that no member depends on the others to do its work. Returns a result only if one does. */

@@ -36,7 +36,8 @@ export class RetryingIntegrationsService {
     private readonly clock: Clock,
   ) {
     const onEvent = (event: TimelineEvent): void => this.remember(event);
-    this.tail = new TimelineTail(timeline, clock, { kind: 'attempt', limit: MAX_ATTEMPTS, onEvent });
+    // A receiver's request to wait is a `system` event.
+    this.tail = new TimelineTail(timeline, clock, { kinds: ['attempt', 'system'], limit: MAX_ATTEMPTS, onEvent });
   }
 
   /** Returns the integrations in configuration order, each with its error. Throws if the state can't be read. */

@@ -7,14 +7,14 @@ const SEARCH_WAIT_MS = 1_000;
 
 /** The events that a `TimelineTail` follows. */
 interface TailOptions {
-  readonly kind: TimelineEvent['kind'];
+  readonly kinds: readonly TimelineEvent['kind'][];
   /** If there are more new events than this, the older ones are skipped. */
   readonly limit: number;
   /** Gets each new event once, oldest first. */
   readonly onEvent: (event: TimelineEvent) => void;
 }
 
-/** Follows one kind of event, so that a health check knows what happened on other notifiers and before a restart. */
+/** Follows some kinds of events, so that a health check knows what happened on other notifiers and before a restart. */
 export class TimelineTail {
   /** How far the timeline has been searched. Later searches read only what was added since. */
   private searchedUpTo: string | null = null;
@@ -29,19 +29,23 @@ export class TimelineTail {
 
   /**
    * Reads the new events, except those before `fromMs` (epoch ms). A slow search continues in the background after this
-   * has returned. Throws if the timeline can't be read.
+   * has returned. If the timeline can't be read, the next call tries again; `DeliveryFactsService` reports that.
    */
   async catchUp(fromMs: number): Promise<void> {
     this.searching ??= this.search(fromMs).finally(() => {
       this.searching = null;
     });
-    await resultWithin(this.clock, SEARCH_WAIT_MS, this.searching);
+    await resultWithin(
+      this.clock,
+      SEARCH_WAIT_MS,
+      this.searching.catch(() => undefined),
+    );
   }
 
   private async search(fromMs: number): Promise<void> {
-    const { kind, limit, onEvent } = this.options;
+    const { kinds, limit, onEvent } = this.options;
     const page = { matchers: [], limit, before: null, after: this.searchedUpTo };
-    const { events, latest } = await this.timeline.query({ ...ANY_EVENT, kinds: [kind], fromMs, ...page });
+    const { events, latest } = await this.timeline.query({ ...ANY_EVENT, kinds, fromMs, ...page });
     this.searchedUpTo = latest;
     for (const { event } of events.toReversed()) onEvent(event);
   }

@@ -23,12 +23,12 @@ export class UnfinishedGroupsService {
     private readonly clock: Clock,
   ) {
     const onEvent = (event: TimelineEvent): void => this.remember(event);
-    this.tail = new TimelineTail(timeline, clock, { kind: 'system', limit: MAX_GROUPS, onEvent });
+    this.tail = new TimelineTail(timeline, clock, { kinds: ['system'], limit: MAX_GROUPS, onEvent });
   }
 
   /**
    * Returns the group keys of the last hour, newest first. A slow search continues in the background, and a later call
-   * returns what it found. Throws if the timeline can't be read.
+   * returns what it found.
    */
   async list(): Promise<string[]> {
     const fromMs = this.clock.nowMs() - HOUR_MS;
