@@ -54,7 +54,9 @@ describe('tocsin shadow', { timeout: TIMEOUT_MS }, () => {
     }
     const urls = replicas.map(({ url }) => url);
     const shadow = await started.add(Shadow.start(urls));
-    await started.add(Prometheus.start({ rules: RULES, alertmanagers: urls.map((url) => new URL(url).host) }));
+    const alertmanagers = urls.map((url) => new URL(url).host);
+    // An alert lasts four resend delays. With one second, it would time out during a restart on a busy machine.
+    await started.add(Prometheus.start({ rules: RULES, alertmanagers, resendDelay: '5s' }));
     const hasCounts = async () => ((await shadow.report()).notifications['webhook']?.alertmanager ?? 0) >= 2;
     await waitFor('the first notifications', hasCounts, { limitMs: 120_000 });
 
