@@ -130,7 +130,7 @@ export class Trace {
     // A notifier with the old configuration would create groups that the others do not handle.
     if (!this.isNew.includes(true)) return;
     this.notifiers.forEach((notifier, index) => {
-      if (notifier !== null && this.isNew[index] === false) this.roll(index);
+      if (notifier !== null && this.isNew[index] === false) this.rollAfterOutageMode(index);
     });
   }
 
@@ -181,6 +181,12 @@ export class Trace {
     this.isNew[index] = true;
     const notifier = this.notifiers[index];
     if (notifier) this.world.crash(notifier.process);
+  }
+
+  /** A notifier in outage mode may have the only copy of an alert, and this model's senders don't always repeat it. */
+  private rollAfterOutageMode(index: number): void {
+    if (!this.notifiers[index]?.process.isInOutageMode) return this.roll(index);
+    this.at(this.world.nowMs + 1_000, () => this.rollAfterOutageMode(index));
   }
 
   private act(action: Action): void {
