@@ -147,6 +147,19 @@ describe('an acknowledgement', () => {
     expect(group.at(5).flush()).toEqual(['team/pagerduty not acknowledged: a']);
   });
 
+  it('is remembered for PagerDuty while a new alert waits for its step, so that its page reopens the incident', () => {
+    const group = new FlushedGroup({ 'carol/pagerduty': {} }, { 10: 'carol' });
+    const readAcknowledged = () => group.records.get('carol/pagerduty/0')?.lastNotified?.acknowledged;
+    group.fire('a', 'b').flush();
+    group.at(10).flush();
+    group.at(11).acknowledge('a').acknowledge('b').flush();
+    group.at(20).fire('c').flush();
+    expect(group.at(25).resolve('a').flush()).toEqual(['carol/pagerduty some alerts resolved: a resolved, b']);
+    expect(readAcknowledged()).toEqual({ b: toTimeMs(11) });
+    expect(group.at(30).flush()).toEqual(['carol/pagerduty page: c, b']);
+    expect(readAcknowledged()).toBeUndefined();
+  });
+
   it('is taken back in PagerDuty even if a repeat is due at the same time', () => {
     const group = aNotifiedGroup({ 'team/pagerduty': {} });
     group

@@ -85,12 +85,13 @@ export function listReportedAcknowledgements(
   }: Pick<NotificationDraft, 'integration' | 'record'>,
   firing: readonly StoredAlert[],
   outdated: readonly StoredAlert[],
-  { acknowledged, unacknowledged }: AlertsByState,
+  { acknowledged }: AlertsByState,
 ): PendingNotification['acknowledged'] {
   if (ignoresAcknowledgements) return undefined;
   // Some receivers have a single incident for the whole group. Only an acknowledgement update acknowledges that
-  // incident, and it then stays acknowledged as long as no unacknowledged alert is firing.
-  const staysAcknowledged = unacknowledged.length === 0 && lastNotified?.acknowledged !== undefined;
+  // incident, and it then stays acknowledged until a notification lists an unacknowledged alert. A new alert that
+  // waits for its escalation step isn't listed yet, and its page must still reopen the incident.
+  const staysAcknowledged = lastNotified?.acknowledged !== undefined && firing.every((one) => acknowledged.has(one));
   const taken = (supportsPartialAcknowledgement(kind) || staysAcknowledged ? firing : []).flatMap((alert) => {
     const atMs = acknowledged.get(alert)?.atMs;
     return atMs === undefined ? [] : [[alert.fingerprint, atMs] as const];
