@@ -267,11 +267,13 @@ describe('a connection to a Redis Cluster', () => {
     for (const { isReady } of [first, second]) await isReady();
     const redisUrl = `redis+cluster://127.0.0.1:${first.server.port}`;
     const options = { redisUrl, redisPrefix: 'test', storagePath: '', clock: machineClock, log: nullLog };
+    // Valkey counts its own `CONFIG GET` commands from its start.
+    for (const { admin } of [first, second]) await admin.config('RESETSTAT');
     for (let starts = 0; starts < 5; starts++) await (await openBackend(options)).close();
     const slot = Number(await first.admin.call('CLUSTER', 'KEYSLOT', '{test}'));
     const [data, other] = slot <= 8_191 ? [first, second] : [second, first];
-    expect(await data.admin.info('commandstats')).toMatch(/cmdstat_time.*cmdstat_config|cmdstat_config.*cmdstat_time/s);
-    expect(await other.admin.info('commandstats')).not.toMatch(/cmdstat_(time|config)/);
+    expect(await data.admin.info('commandstats')).toMatch(/_time.*_config\|get|_config\|get.*_time/s);
+    expect(await other.admin.info('commandstats')).not.toMatch(/cmdstat_(time|config\|get)/);
   });
 });
 
