@@ -22,7 +22,7 @@ export interface RepeatedAlert {
   readonly alertname: string;
   /** When the alert first arrived from this sender. */
   readonly sinceMs: number;
-  /** When the alert last arrived, oldest first. Never empty. */
+  /** When the alert last arrived, oldest first. The first can also be the end of the sender's outage. Never empty. */
   readonly arrivalsMs: readonly number[];
   /** The longest usual time between two arrivals. Null until the alert has arrived at a steady pace. */
   readonly intervalMs: number | null;
@@ -74,16 +74,25 @@ export function advanceSender(
   alerts: readonly Alert[],
   nowMs: number,
 ): SenderRecord {
-  const followed = followAlert(known?.repeated ?? null, alerts, nowMs);
+  const followed = known === undefined ? null : followAlert(known, alerts, nowMs);
   return { name, lastAlertMs: nowMs, repeated: chooseAlert(followed, alerts, nowMs) };
 }
 
 /** Adds an arrival if the alert is among `alerts`. Returns null if it has resolved, or only other alerts still come. */
-function followAlert(repeated: RepeatedAlert | null, alerts: readonly Alert[], nowMs: number): RepeatedAlert | null {
+function followAlert(
+  { repeated, lastAlertMs }: SenderRecord,
+  alerts: readonly Alert[],
+  nowMs: number,
+): RepeatedAlert | null {
   if (repeated === null) return null;
   const gapMs = nowMs - (repeated.arrivalsMs.at(-1) ?? nowMs);
   const alert = alerts.find(({ fingerprint }) => fingerprint === repeated.fingerprint);
-  if (alert === undefined) return gapMs > 2 * (repeated.intervalMs ?? MAX_RESEND_INTERVAL_MS) ? null : repeated;
+  if (alert === undefined) {
+    // After a restart, another rule group may send first, so the wait for a heartbeat alert starts over.
+    const wasSilent = nowMs - lastAlertMs > (repeated.intervalMs ?? Infinity);
+    if (wasSilent && isHeartbeatName(repeated.alertname)) return { ...repeated, arrivalsMs: [nowMs] };
+    return gapMs > 2 * (repeated.intervalMs ?? MAX_RESEND_INTERVAL_MS) ? null : repeated;
+  }
   if (isResolved(alert, nowMs)) return null;
   if (gapMs < MIN_GAP_MS) return repeated;
   const arrivalsMs = [...repeated.arrivalsMs, nowMs].slice(-MAX_ARRIVALS);
