@@ -122,7 +122,7 @@ describe("a user's own filter", () => {
     const other = await page.context().newPage();
     await other.goto(`${tocsin.url}/#/silences`);
     await link('Alerts 1 critical', other).waitFor();
-    await other.getByRole('button', { name: 'Show all' }).click();
+    await other.getByRole('region', { name: 'Active filter' }).getByRole('button', { name: 'Show all' }).click();
     await link('Alerts 3 critical', other).waitFor();
     await page.reload();
     await link('Alerts 1 critical').waitFor();

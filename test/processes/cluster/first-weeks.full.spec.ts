@@ -256,7 +256,13 @@ alerting:
     // Prometheus marks only those series as stale that it has written since its start.
     const rewritten = `min(timestamp(ALERTS_FOR_STATE)) > bool ${Date.now() / 1_000}`;
     await terminal.runUntil(`promtool query instant ${this.url('prometheus')} '${rewritten}'`, /=> 1/);
-    await terminal.runUntil('tocsin status', /\(prometheus\) +on time .* Watchdog/);
+    // Only a regular sender can be late, and after its restart, a notifier may have to learn its interval again.
+    const recent = `.senders[] | select(.lastAlertAt > "${new Date().toISOString()}")`;
+    const describe = `jq -r '${recent} | [.name, .state, .heartbeat.alertname] | join(" ")'`;
+    for (const name of NOTIFIERS) {
+      const readStatus = `tocsin status --notifier.url=${this.url(name)} -o json`;
+      await terminal.runUntil(`${readStatus} | ${describe}`, /\(prometheus\) on time Watchdog/);
+    }
     await terminal.run('cp old-prometheus.yml prometheus.yml');
     terminal.append(
       'prometheus.yml',
