@@ -21,6 +21,15 @@ function routes(): string[] {
   });
 }
 
+/** A silence that ends before it starts. */
+const SILENCE = {
+  matchers: [{ name: 'a', value: 'b', isRegex: false }],
+  startsAt: '2030-01-02T00:00:00Z',
+  endsAt: '2030-01-01T00:00:00Z',
+  createdBy: 'jane',
+  comment: 'test',
+};
+
 describe('the OpenAPI document', () => {
   it('has exactly the routes of the API', () => {
     const documented = Object.entries(document.paths).flatMap(([path, methods]) =>
@@ -38,6 +47,23 @@ describe('the OpenAPI document', () => {
   it('uses each of its models and no others', () => {
     const used = [...JSON.stringify(document).matchAll(/"#\/components\/schemas\/(\w+)"/g)].map(([, name]) => name);
     expect([...new Set(used)].sort()).toEqual(Object.keys(document.components.schemas).sort());
+  });
+
+  it.each([
+    ['/alerts', [{ labels: { a: 'b' }, startsAt: 'never' }], [{ labels: {} }]],
+    ['/silences', { ...SILENCE, startsAt: 'never' }, SILENCE],
+  ] as const)('allows both forms of a 400 from POST %s', async (path, malformed, invalid) => {
+    const api = await ApiFixture.start();
+    const responses = await Promise.all(
+      [malformed, invalid].map((body) => api.call('POST', `/api/v2${path}`, JSON.stringify(body))),
+    );
+    await api.stop();
+    const forms = responses.map(({ status, text }) => `${status} ${typeof JSON.parse(text)}`);
+    expect(forms).toEqual(['400 object', '400 string']);
+    expect(document.paths[path].post.responses[400].content['application/json'].schema.oneOf).toEqual([
+      { $ref: '#/components/schemas/message' },
+      { $ref: '#/components/schemas/frameworkError' },
+    ]);
   });
 
   it('is served with the version and the URL of the API', async () => {
