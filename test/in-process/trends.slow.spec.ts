@@ -163,6 +163,8 @@ describe('a trend', () => {
     ['a rule without an inequality', { rule: { query: 'free == 0' } }, {}, 'unsuitable'],
     ["another server's labels", {}, { labels: { alertname: 'DiskFull', ...DB1, cluster: 'us' } }, 'not_found'],
     ["another server's expression", {}, { generatorURL: 'http://other/graph?g0.expr=used>1' }, 'not_found'],
+    // Any sender can make a link costly to parse. A parser would have found this one unsuitable.
+    ['a link that must not be parsed', {}, { generatorURL: 'http://other/graph?g0.expr=>>' }, 'not_found'],
     [
       'two series that could be its own',
       { rule: { labels: { instance: '{{ $value }}' } }, quiet: [{ instance: 'db2' }] },

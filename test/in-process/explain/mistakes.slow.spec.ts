@@ -13,10 +13,21 @@ const started = new Started();
 afterEach(() => started.stopAll());
 
 async function play(mistake: Omit<Mistake, 'what' | 'summary'>): Promise<NotifierRun> {
-  const run = await NotifierRun.start(started, configWith(mistake));
-  const { labels, steps = [] } = mistake;
+  const { labels, expression, steps = [] } = mistake;
+  const options = expression === undefined ? {} : { evaluator: () => anEvaluatorWith(expression) };
+  const run = await NotifierRun.start(started, configWith(mistake), options);
   for (const step of [fires({ ...LABELS, ...labels }), passes('1m'), ...steps]) await step(run);
   return run;
+}
+
+/** Returns an evaluator that lists the alert and its rule, but runs no queries. */
+function anEvaluatorWith(query: string) {
+  const alerts = [{ labels: LABELS, state: 'firing' }];
+  const rule = { type: 'alerting', name: 'DiskFull', query, health: 'ok', labels: {}, annotations: {}, alerts };
+  const body = JSON.stringify({ status: 'success', data: { groups: [{ interval: 15, rules: [rule] }] } });
+  return {
+    get: async (path: string) => (path.startsWith('/api/v1/rules') ? { status: 200, body } : { status: 404, body: '' }),
+  };
 }
 
 const NAME = { alertname: 'DiskFull' };
@@ -30,6 +41,16 @@ describe('the summary of an explanation', () => {
   it.each(INTENDED)('finds no fault with $what', async (intended) => {
     const { summary } = await explain(await play(intended), NAME);
     expect(summary.sentence).toBe('Firing since 12:00.');
+  });
+
+  it("ignores the expression in an alert's link, which any sender can make costly to parse", async () => {
+    const run = await play({ sections: 'inhibit_rules: [{ source_matchers: [alertname="Down"], equal: [instance] }]' });
+    const generatorURL = `http://prometheus/graph?g0.expr=${encodeURIComponent('sum(up) < bool 1')}`;
+    const alerts = [LABELS, { alertname: 'Down' }].map((labels) => ({ labels, generatorURL }));
+    await run.notifier.request('POST', '/api/v2/alerts', alerts);
+    const { summary, notes } = await explain(run);
+    expect(summary.sentence).toContain('not inhibited by Down');
+    expect(JSON.stringify([summary, notes])).not.toMatch(/bool|sum\(/);
   });
 
   it('names a missing label only if the alert is lost without it', async () => {

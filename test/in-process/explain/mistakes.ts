@@ -11,6 +11,8 @@ export interface Mistake {
   readonly sections?: string;
   /** Labels of the alert in addition to `LABELS`. */
   readonly labels?: Readonly<Record<string, string>>;
+  /** The expression of the alert's rule, as the evaluator reports it. By default, there is no evaluator. */
+  readonly expression?: string;
   /** What happens after the alert has fired at noon and has been notified. */
   readonly steps?: readonly Step[];
   readonly summary: string;
@@ -53,15 +55,6 @@ const inhibitRule = (source: string, target: string, equal: string): string =>
 const lunchFrom = (start: string, more = ''): string =>
   `time_intervals: [{ name: lunch, time_intervals: [{ times: [{ start_time: '${start}', end_time: '14:00' }]${more} }] }]`;
 
-/** Fires an alert as Prometheus does, with the expression of its rule in the `generatorURL`. */
-const firesFrom =
-  (expression: string, labels: Readonly<Record<string, string>> = LABELS): Step =>
-  async (run) => {
-    const generatorURL = `http://prometheus:9090/graph?g0.expr=${encodeURIComponent(expression)}&g0.tab=1`;
-    await passes('1s')(run);
-    await run.notifier.request('POST', '/api/v2/alerts', [{ labels, generatorURL }]);
-  };
-
 const CRITICAL = toPager('severity="critical"');
 const HOST_DOWN = { alertname: 'HostDown', instance: 'db1' };
 const FIRING = 'Firing since 12:00';
@@ -95,7 +88,7 @@ export const MISTAKES: readonly Mistake[] = [
   {
     what: 'A rule in Prometheus aggregates away a label that routes ask for',
     routes: toPager('team="db"'),
-    steps: [firesFrom('min by (instance) (disk_free) < 0.1')],
+    expression: 'min by (instance) (disk_free) < 0.1',
     summary: `${FIRING}, but routed only to team: the alert has no label team (routes need team="db"); min by (instance) in the alert's rule drops any team label.`,
   },
   {
@@ -106,7 +99,7 @@ export const MISTAKES: readonly Mistake[] = [
   },
   {
     what: 'A comparison has `bool`',
-    steps: [firesFrom('disk_free < bool 0.1')],
+    expression: 'disk_free < bool 0.1',
     summary: `${FIRING}, but its rule fires even if the comparison is false, because "< bool" returns 0 instead of dropping the series.`,
   },
   {
@@ -240,10 +233,10 @@ export const MISTAKES: readonly Mistake[] = [
     summary: `${FIRING}, but not inhibited by HostDown: rule #1 needs an equal instance, and that alert has "db1:9100", but this one "db1".`,
   },
   {
-    what: "The inhibiting alert's rule aggregates the `equal` label away",
+    what: 'The inhibiting alert lacks the `equal` label',
     sections: inhibitRule('alertname="HostDown"', 'alertname="DiskFull"', 'instance'),
-    steps: [firesFrom('sum(up) == 0', { alertname: 'HostDown' })],
-    summary: `${FIRING}, but not inhibited by HostDown: rule #1 needs an equal instance, and sum(…) in that alert's rule drops any instance label.`,
+    steps: [fires({ alertname: 'HostDown' })],
+    summary: `${FIRING}, but not inhibited by HostDown: rule #1 needs an equal instance, and that alert has no such label, but this one "db1".`,
   },
   {
     what: "An inhibition rule's source has a typo",
@@ -284,7 +277,7 @@ export const INTENDED: readonly Omit<Mistake, 'summary'>[] = [
     routes: '{ mute_time_intervals: [lunch] }',
     sections: lunchFrom('13:00', ', location: UTC'),
   },
-  { what: 'an aggregation that drops no label that matters', steps: [firesFrom('min by (instance) (disk_free) < 1')] },
+  { what: 'an aggregation that drops no label that matters', expression: 'min by (instance) (disk_free) < 1' },
   { what: 'a route for a heartbeat', routes: toPager('alertname="Watchdog"') },
   {
     what: 'routes for teams with similar names',

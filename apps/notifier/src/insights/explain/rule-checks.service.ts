@@ -93,7 +93,7 @@ export class RuleChecksService {
       rule?.health === 'ok' ? this.datasource.sampleSeries(rule, evaluated) : [],
       rule === undefined ? [] : this.listDroppedLabels(labelValue(labels, 'job'), missing),
     ]);
-    const expression = parseRuleExpression(alert, rule);
+    const expression = rule === undefined ? null : parseRuleExpression(rule);
     const stages = { droppedByJob, series, expression, ruleLabels: rule?.labels ?? {}, evaluated, received: labels };
     return { lostLabels: listLostLabels(stages, missing), hints: listRuleHints(expression, rule) };
   }

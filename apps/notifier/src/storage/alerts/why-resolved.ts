@@ -54,6 +54,6 @@ export function determineResolution(before: Pick<Alert, 'generatorURL'>, resolve
 }
 
 /** Returns the PromQL expression in a graph URL of Prometheus or Tocsin, or null if the URL has none. */
-export function parseGraphExpression(generatorURL: string): string | null {
+function parseGraphExpression(generatorURL: string): string | null {
   return URL.canParse(generatorURL) ? new URL(generatorURL).searchParams.get('g0.expr') : null;
 }

@@ -12,8 +12,7 @@ import type { InhibitionTrace } from '../explanation';
 import { formatNamedLabels, listDifferingLabels } from '../look-up-alert';
 import { linkToAlert, type Sentence, sentence } from '../sentence';
 import { describeNearMiss, type Hint } from './hint';
-import { findLostMatch, guessDroppingOperation, type LostLabel } from './lost-labels';
-import { parseRuleExpression } from './rule-hints';
+import { findLostMatch, type LostLabel } from './lost-labels';
 
 /** The maximum number of rules to examine, because each one needs a pass over all alerts. */
 const MAX_SEARCHES = 10;
@@ -92,10 +91,7 @@ function describeUnequal(name: string, rule: InhibitRule, source: StoredAlert, t
   const isMistake = name === 'alertname' ? namesSource : looksAlike;
   if (!isMistake) return null;
   const describe = (value: string | undefined): string => (value === undefined ? 'no such label' : quote(value));
-  const values = `that alert has ${describe(sourceValue)}, but this one ${describe(targetValue)}`;
-  const cause =
-    sourceValue === undefined ? guessDroppingOperation(parseRuleExpression(source), name, "that alert's") : null;
-  return `needs an equal ${name}, and ${cause ?? values}`;
+  return `needs an equal ${name}, and that alert has ${describe(sourceValue)}, but this one ${describe(targetValue)}`;
 }
 
 /** Says why a rule lets an alert inhibit the one with these labels. */

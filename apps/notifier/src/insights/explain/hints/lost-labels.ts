@@ -97,17 +97,9 @@ function guessLostLabel(name: string, { droppedByJob, series, expression, receiv
     const cause = `the metric_relabel_configs of job ${job} drop the label ${name} if a metric has it`;
     return { name, values: [], cause };
   }
-  const cause = series.length === 0 ? guessDroppingOperation(expression, name, "the alert's") : null;
-  return cause === null ? null : { name, values: [], cause };
-}
-
-/**
- * Returns, for example, `sum(…) in the alert's rule drops any team label`. Null if the expression
- * is unknown or keeps the label, or if the label is one that rules set themselves, such as `severity`.
- */
-export function guessDroppingOperation(expression: Expression | null, name: string, whose: string): string | null {
-  const operation = expression === null || SET_BY_RULES.has(name) ? null : findDroppingOperation(expression, name);
-  return operation && `${operation} in ${whose} rule drops any ${name} label`;
+  if (series.length > 0 || expression === null || SET_BY_RULES.has(name)) return null;
+  const operation = findDroppingOperation(expression, name);
+  return operation ? { name, values: [], cause: `${operation} in the alert's rule drops any ${name} label` } : null;
 }
 
 /** A list of matchers that fails only because of a lost label. */

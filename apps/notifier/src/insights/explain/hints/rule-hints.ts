@@ -3,24 +3,16 @@ import { withoutParentheses } from '@tocsin/promql/expressions';
 import { ALL_FEATURES } from '@tocsin/promql/features';
 import { parseExpression } from '@tocsin/promql/parse-expression';
 import type { EvaluatedRule } from '../../../evaluator-api/rule-lookup';
-import type { StoredAlert } from '../../../storage/alerts/alert-store';
-import { parseGraphExpression } from '../../../storage/alerts/why-resolved';
 import type { Hint } from './hint';
 
-/** Anyone who can send alerts can choose their `generatorURL`, so longer expressions are not parsed. */
-const MAX_EXPRESSION_LENGTH = 4_096;
-
 /**
- * Parses the expression of an alert's rule. Without a rule, it reads the alert's `generatorURL`, which also works for
- * alerts from Prometheus. Null if the expression is unknown or isn't PromQL.
+ * Parses the expression of one of the evaluator's rules. Null if it isn't PromQL.
+ *
+ * Never parse the expression in an alert's `generatorURL` instead. Any sender can choose it, and the parser compiles
+ * regular expressions, which can take seconds even for a short one.
  */
-export function parseRuleExpression(
-  alert: Pick<StoredAlert, 'generatorURL'> | null,
-  rule?: EvaluatedRule,
-): Expression | null {
-  const text = rule?.query ?? parseGraphExpression(alert?.generatorURL ?? '');
-  if (text === null || text.length > MAX_EXPRESSION_LENGTH) return null;
-  const parsed = parseExpression(text, ALL_FEATURES);
+export function parseRuleExpression({ query }: EvaluatedRule): Expression | null {
+  const parsed = parseExpression(query, ALL_FEATURES);
   return parsed.ok ? parsed.expression : null;
 }
 
