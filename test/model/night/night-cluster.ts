@@ -1,31 +1,20 @@
-import { MetricsRegistry } from '@tocsin/common/metrics/registry.metrics';
-import { NO_BUILD } from '@tocsin/common/testing/no-build';
 import { createMatcher } from '@tocsin/labels/matchers/matcher';
 import { anIntegration, aNotifierConfig, aRoute } from '@tocsin/notifier/app/testing/a-config';
 import type { NotifierConfig } from '@tocsin/notifier/config/notifier-config';
 import { toLinePartition } from '@tocsin/notifier/dispatch/delivery/calls/phone-line.task';
-import { NotifierMetrics } from '@tocsin/notifier/dispatch/notifier.metrics';
-import { IntegrationRegistry } from '@tocsin/notifier/receivers/configured.integration';
-import { buildRouteTree } from '@tocsin/notifier/routing/route';
 import { DEFAULT_LIMITS } from '@tocsin/notifier/receivers/delivery';
-import { type DueQueue, LEASE_MS, POISON_INTERVAL_MS } from '@tocsin/state/due-queue/due-queue';
+import type { Integration } from '@tocsin/notifier/receivers/integration';
+import { buildRouteTree } from '@tocsin/notifier/routing/route';
+import type { DueQueue } from '@tocsin/state/due-queue/due-queue';
 import { STEADY_MS } from '@tocsin/state/redis/grace-period';
-import { randomFrom } from '../../support/random';
-import { GRACE_MS } from '../connection';
-import { type Flapping, isBrieflyUp } from '../flapping';
-import { ModelNotifier } from '../model-notifier';
-import type { Installation } from '../model-reloads';
-import { CallersClock, type PortCall } from '../ports';
-import { SharedState } from '../shared-state';
-import { SimulatedProcess, World } from '../world';
+import type { PortCall } from '../ports';
+import type { SimulatedProcess } from '../world';
 import { failRequest } from './broken-notifier';
 import { Contacts } from './contacts';
 import { isPhone } from './delays-and-reassignments';
-import { NightLinks } from './links';
+import { ModelCluster } from './model-cluster';
 import {
   CALL_INTERVAL_MS,
-  HOUR_MS,
-  MINUTE_MS,
   type Night,
   type NightRoute,
   OWN,
@@ -33,23 +22,12 @@ import {
   ROUTES,
   SECOND_MS,
   type Sent,
-  type Span,
   START_MS,
 } from './night';
-import { NightTimeline } from './night-timeline';
 import { toEscalationPolicy, toSchedule } from './policy';
-
-/** A period in which notifiers may have done nothing: after crashes and errors, and until they enter outage mode. */
-export interface Disturbance extends Span {
-  /** Null if an event says it. */
-  readonly what: string | null;
-}
 
 /** A call that a notifier has counted toward a phone's limit in the shared state, which it does before placing it. */
 export type CountedCall = Pick<Sent, 'contact' | 'notifier' | 'atMs'>;
-
-const NOTIFIERS = 2;
-const metrics = new NotifierMetrics(new MetricsRegistry(), NO_BUILD);
 
 /** Returns what distinguishes the phones of a night from its other contact methods. */
 export const toPhoneTraits = ({ callIntervalMs = CALL_INTERVAL_MS }: Night) => ({
@@ -59,101 +37,16 @@ export const toPhoneTraits = ({ callIntervalMs = CALL_INTERVAL_MS }: Night) => (
   limits: { ...DEFAULT_LIMITS, rate: { perSecond: SECOND_MS / callIntervalMs, burst: 1 } },
 });
 
-/** A night with more flushes is in an endless loop. */
-const MAX_FLUSHES = 5_000;
-const RESPONSE_TIMEOUT_MS = 3 * SECOND_MS;
-/** After a crash, another process starts within this time. */
-const RESTART_MS = 6 * SECOND_MS;
-/** Until other notifiers continue the work of one that crashed, or the same one after an error. */
-const RECOVERY_MS = LEASE_MS + RESTART_MS + 2 * SECOND_MS;
-
-/** The notifiers of a night, with their shared state, their configuration, and the faults that hit them. */
-export class NightCluster {
-  readonly world: World;
-  readonly clock = new CallersClock();
-  readonly outside: SimulatedProcess;
-  readonly shared: SharedState;
-  readonly contacts: Contacts;
-  readonly links: NightLinks;
-  readonly timeline = new NightTimeline();
-  readonly notifiers: (ModelNotifier | null)[] = Array.from({ length: NOTIFIERS }, () => null);
-  private readonly installation: Installation = {
-    usedConfigsByHash: new Map(),
-    listRunningConfigs: () => this.notifiers.flatMap((notifier) => notifier?.active.config ?? []),
-  };
-  readonly disturbed: Disturbance[] = [];
+/** The notifiers of a night, with its configuration and its people's contact methods. */
+export class NightCluster extends ModelCluster {
+  readonly contacts = new Contacts(this.world, this.withoutState);
   readonly countedCalls: CountedCall[] = [];
-  /** Until when no notifier starts, epoch ms. */
-  private blackoutMs = -Infinity;
-  inFile: NightFile;
-  config: NotifierConfig;
-  private flushes = 0;
-  private starts = 0;
-  /** When polls can be postponed again, epoch ms. */
-  private calmMs = -Infinity;
 
-  constructor(private readonly night: Night) {
-    this.world = new World(START_MS, START_MS, randomFrom(night.seed ^ 0x5eed), false);
-    const { world } = this;
-    this.outside = new SimulatedProcess(world, 'outside');
-    this.clock.caller = this.outside;
-    this.shared = new SharedState(this.clock);
-    this.contacts = new Contacts(world);
-    this.links = new NightLinks(this.outside);
-    this.inFile = { policy: 0, route: night.route ?? 'original' };
-    this.config = buildConfig(night, this.inFile);
-    world.maxIdleMs = HOUR_MS;
-    world.isDisturbed = () => world.nowMs < this.calmMs;
-    world.onDisturbed = ({ name, isAlive, pausedUntilMs }) => {
-      const pausedMs = Math.max(0, pausedUntilMs - world.nowMs);
-      const what = !isAlive ? 'crashes' : pausedMs > 0 ? 'is paused' : 'gets an error from Redis';
-      // Errors during a Redis outage excuse no further delay. Otherwise, flapping could stop all pages unnoticed.
-      if (isAlive && pausedMs === 0 && world.isUnavailable) return;
-      this.disturb(pausedMs + RECOVERY_MS, `${name} ${what}`);
-    };
-    world.onCrash = ({ name }) => {
-      const index = this.notifiers.findIndex((notifier) => notifier?.process.name === name);
-      this.notifiers[index] = null;
-      this.after(Math.max(0, this.blackoutMs - world.nowMs) + world.random.integer(0, RESTART_MS), () =>
-        this.start(index),
-      );
-    };
-  }
-
-  /** Whether the notifiers were stopped because they flushed endlessly. */
-  get isLooping(): boolean {
-    return this.flushes > MAX_FLUSHES;
-  }
-
-  startAll(): void {
-    this.notifiers.forEach((_, index) => this.start(index));
-  }
-
-  /** Ends all notifiers for good. */
-  stopAll(): void {
-    this.world.onCrash = () => {};
-    this.world.onDisturbed = () => {};
-    this.crashAll();
-  }
-
-  /** Crashes all notifiers, and starts none for `forMs`. Does nothing during a Redis outage. */
-  blackOut(forMs: number): void {
-    const { world } = this;
-    if (world.isUnavailable || this.notifiers.some((one) => one?.process.isInOutageMode)) return;
-    this.blackoutMs = world.nowMs + forMs;
-    this.disturb(forMs + RECOVERY_MS, 'all notifiers are down');
-    this.crashAll();
-  }
-
-  /** With `flapping`, the outage includes the time for which Redis must work before the notifiers trust it again. */
-  beginRedisOutage(forMs: number, flapping?: Flapping): void {
-    const { world } = this;
-    const fromMs = world.nowMs;
-    world.unavailableUntilMs = fromMs + forMs - (flapping ? STEADY_MS : 0);
-    world.isBrieflyUp = () => isBrieflyUp(flapping, world.nowMs - fromMs);
-    this.disturb(Math.min(forMs, GRACE_MS) + RECOVERY_MS);
-    this.calmMs = world.nowMs + forMs;
-    this.after(forMs, () => this.disturb(RECOVERY_MS));
+  constructor(
+    private readonly night: Night,
+    public inFile: NightFile = { policy: 0, route: night.route ?? 'original' },
+  ) {
+    super(night.seed, buildConfig(night, inFile));
   }
 
   /** In outage mode, a request that only the broken notifier knows of can't page anyone until Redis is back. */
@@ -164,67 +57,15 @@ export class NightCluster {
     this.disturb(world.unavailableUntilMs + STEADY_MS - world.nowMs, 'only the broken notifier knows of this');
   }
 
-  /** Keeps the simulation from postponing the notifiers' polls for this long. */
-  keepPolling(forMs: number): void {
-    this.calmMs = Math.max(this.calmMs, this.world.nowMs + forMs);
-  }
-
-  after(delayMs: number, run: () => void): void {
-    this.world.addTimer(this.outside, this.world.nowMs + delayMs, run);
-  }
-
-  sleep(ms: number): Promise<void> {
-    return new Promise((resolve) => this.after(ms, resolve));
-  }
-
-  disturb(forMs: number, what: string | null = null): void {
-    const fromMs = this.world.nowMs - START_MS;
-    this.disturbed.push({ fromMs, toMs: fromMs + forMs, what });
-    this.keepPolling(forMs);
-  }
-
-  /** Asks all notifiers, until at least one responds in time. Returns whether all of them did. */
-  async ask(question: (notifier: ModelNotifier) => Promise<boolean>): Promise<boolean> {
-    for (;;) {
-      const ready = this.notifiers.filter((notifier) => notifier?.isReady === true);
-      const late = this.sleep(RESPONSE_TIMEOUT_MS).then(() => false);
-      const answers = ready.map((notifier) => Promise.race([question(notifier!).catch(() => false), late]));
-      const accepted = await Promise.all(answers);
-      if (accepted.includes(true)) return !accepted.includes(false);
-      await late;
-    }
-  }
-
-  /** Changes the file, and asks each notifier to reload until it has. */
+  /** Changes the file, and reloads it. */
   edit(change: Partial<NightFile>): void {
     this.inFile = { ...this.inFile, ...change };
-    this.config = buildConfig(this.night, this.inFile);
-    const reload = async (notifier: ModelNotifier): Promise<void> => {
-      while (notifier.process.isAlive && !(await notifier.reload(this.config))) await this.sleep(SECOND_MS);
-      await this.agreeOnIds();
-    };
-    for (const notifier of this.notifiers) if (notifier !== null) void reload(notifier);
+    this.reload(buildConfig(this.night, this.inFile));
   }
 
-  /** Notifiers that start or reload at the same moment, with different pasts, can give a route different IDs. */
-  private hasDifferentIds(): boolean {
-    const configs = this.notifiers.flatMap((notifier) => notifier?.active.config ?? []);
-    const current = configs.filter(({ hash }) => hash === this.config.hash);
-    return new Set(current.map(({ routes }) => routes.partition)).size > 1;
-  }
-
-  /** Real notifiers compare their IDs every 15 seconds. */
-  private async agreeOnIds(): Promise<void> {
-    while (this.hasDifferentIds()) {
-      await this.sleep(15 * SECOND_MS);
-      for (const notifier of this.notifiers) void notifier?.useStoredIds();
-    }
-  }
-
-  private start(index: number): void {
-    const { world, shared, clock, night, config } = this;
-    const process = new SimulatedProcess(world, `n${index}.${++this.starts}`);
-    const integrations = night.contacts.map((key) => {
+  protected createIntegrations(process: SimulatedProcess, index: number): Integration[] {
+    const { night } = this;
+    return night.contacts.map((key) => {
       const [receiver = '', kind = ''] = key.split('/');
       return anIntegration({
         receiver,
@@ -237,47 +78,13 @@ export class NightCluster {
             : this.contacts.notify(process, key, notification, signal),
       });
     });
-    const notifier: ModelNotifier = new ModelNotifier({
-      process,
-      shared,
-      config,
-      integrations: new IntegrationRegistry(integrations),
-      metrics,
-      notifiers: this.notifiers,
-      notifierCount: NOTIFIERS,
-      timeline: this.timeline,
-      clock,
-      onCall: (call, hasReturned) => {
-        if (!hasReturned) this.recordCountedCall(call);
-      },
-      actions: this.links,
-      flushLoads: new WeakSet(),
-      onOutageModeChange: (isInOutageMode) => {
-        process.isInOutageMode = isInOutageMode;
-        if (isInOutageMode && !notifier.isReady) this.contacts.withoutState.add(process.name);
-        else this.contacts.withoutState.delete(process.name);
-      },
-      onPoison: () => this.disturb(POISON_INTERVAL_MS + RECOVERY_MS),
-      onFlush: (groups) => {
-        this.flushes += groups;
-        if (this.flushes > MAX_FLUSHES) notifier.isReady = false;
-      },
-      installation: this.installation,
-      retention: { intervalMs: 30 * MINUTE_MS, keptMs: 20 * MINUTE_MS },
-    });
-    this.notifiers[index] = notifier;
-    void notifier.start().then(() => this.agreeOnIds());
   }
 
-  private recordCountedCall({ process, who, method, args }: PortCall): void {
+  protected override onPortCall({ process, who, method, args }: PortCall): void {
     if (who !== 'deliveries' || method !== 'complete') return;
     const [[completion]] = args as Parameters<DueQueue['complete']>;
     const contact = this.night.contacts.find((key) => toLinePartition(key) === completion?.claim.partition);
     if (contact) this.countedCalls.push({ contact, notifier: process.name, atMs: this.world.nowMs - START_MS });
-  }
-
-  private crashAll(): void {
-    for (const notifier of this.notifiers) if (notifier !== null) this.world.crash(notifier.process);
   }
 }
 

@@ -18,7 +18,7 @@ import type { AlertStore, StoredAlert } from '@tocsin/notifier/storage/alerts/al
 import type { ModelNotifier } from '../model-notifier';
 import { LINK_KEY } from './links';
 import { type NightEvent, type NightOverride, OWN, PEOPLE, SECOND_MS, type Sent } from './night';
-import type { NightCluster } from './night-cluster';
+import type { ModelCluster } from './model-cluster';
 
 type EventOf<Kind> = NightEvent & { readonly kind: Kind };
 type Ports = Pick<StatePorts, 'rows' | 'acknowledgements' | 'records' | 'flushQueue'>;
@@ -29,7 +29,7 @@ const METRICS = new AcknowledgementsMetrics(new MetricsRegistry(false));
  * Waits until a request can be served, and returns the services that serve it. During a Redis outage, the request goes
  * to the notifier with the index `via`, and only that one knows of it. Without `via`, it waits until Redis is back.
  */
-export async function connectResponder(cluster: NightCluster, via: number | undefined): Promise<Responder> {
+export async function connectResponder(cluster: ModelCluster, via: number | undefined): Promise<Responder> {
   const { world, notifiers, shared, clock } = cluster;
   // A paused process serves no request, and its alerts may be out of date.
   const canServe = (one: ModelNotifier | null): boolean =>
@@ -56,7 +56,7 @@ export class Responder {
   private readonly reassignments;
 
   constructor(
-    private readonly cluster: NightCluster,
+    private readonly cluster: ModelCluster,
     private readonly notifier: ModelNotifier,
     private readonly ports: Ports,
     /** Whether the notifier is in outage mode. */

@@ -1,7 +1,7 @@
 import type { Alert } from '@tocsin/labels/alert';
 import { anAlertWith } from '@tocsin/notifier/app/testing/an-alert';
 import { HOUR_MS, MINUTE_MS, type NightEvent, REPEAT_MS, SECOND_MS, START_MS } from './night';
-import type { NightCluster } from './night-cluster';
+import type { ModelCluster } from './model-cluster';
 
 /** How long senders repeat a resolved alert. */
 const REPEAT_RESOLVED_MS = 15 * MINUTE_MS;
@@ -18,7 +18,7 @@ export class Senders {
   /** Alerts whose sender is cut off. */
   private readonly cutOff = new Map<string, Alert>();
 
-  constructor(private readonly cluster: NightCluster) {}
+  constructor(private readonly cluster: ModelCluster) {}
 
   /** Posts the current alerts, now and at each interval. */
   repeat(): void {
