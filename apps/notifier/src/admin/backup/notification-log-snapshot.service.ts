@@ -7,6 +7,7 @@ import { StateConnection } from '../../storage/connection/state-connection';
 import { RetentionOptions } from '../../storage/shared-rows/retention-options';
 import { withoutPending } from '../../cluster/replica/merge-records';
 import { knownGroups, StatePorts } from '../../cluster/ports/state-ports';
+import { getEarliestExpiryMs } from '../../storage/notifications/record-expiry';
 import { toGroupRows } from '../../storage/notifications/record-rows';
 import { toRecordEntry } from './notifier-entries';
 
@@ -36,8 +37,10 @@ export class NotificationLogSnapshotService {
     const groups = knownGroups(this.active, this.options.dataRetentionMs);
     for (const batch of chunk(groupIds, READ_COUNT)) {
       const { records } = await this.ports.records.load(batch);
+      const nowMs = this.clock.nowMs();
       for (const [groupId, ofGroup] of records) {
-        const expiresAtMs = groups.has(groupId) ? null : this.clock.nowMs() + groups.recordsKeptMs;
+        const ifEmptyMs = Math.max(nowMs + groups.recordsKeptMs, getEarliestExpiryMs(nowMs, ofGroup));
+        const expiresAtMs = groups.has(groupId) ? null : ifEmptyMs;
         for (const [integration, record] of toGroupRows(ofGroup)) {
           if (!record.isUnreadable) yield toRecordEntry(groupId, integration, withoutPending(record), expiresAtMs);
         }

@@ -8,6 +8,7 @@ import type {
   FailedNotificationPage,
   LoadedRecords,
   NotificationLog,
+  RecordExpiry,
   RecordWrite,
   RecordWriteResult,
 } from '../../storage/notifications/notification-log';
@@ -179,7 +180,7 @@ export class ReplicatedNotificationLog implements NotificationLog, FailedNotific
     return results;
   }
 
-  expire(groups: readonly { groupId: string; expiresAtMs: number }[]): Promise<void> {
+  expire(groups: readonly RecordExpiry[]): Promise<void> {
     return this.inner.expire(groups);
   }
 

@@ -14,7 +14,7 @@ import {
   NotificationLog,
 } from '../../storage/notifications/notification-log';
 import { getNextSequence, listOpenFingerprints } from '../../storage/notifications/notification-record';
-import { getRecordExpiryMs } from '../../storage/notifications/record-expiry';
+import { getRecordExpiryMs, planExpiry } from '../../storage/notifications/record-expiry';
 import { Timeline } from '../../storage/timeline/timeline-event';
 import { ActiveConfig } from '../active-config';
 import type { RemovedByReload } from './removed-by-reload';
@@ -58,7 +58,9 @@ export class RetireGroupsService {
       const results = await records.write(writes);
       const rejected = new Set(writes.filter((_, at) => results[at] !== 'written').map(({ groupId }) => groupId));
       await records.expire(
-        batch.map(({ id, route }) => ({ groupId: id, expiresAtMs: getRecordExpiryMs(nowMs, route) })),
+        batch.map(({ id, route }) =>
+          planExpiry(id, loaded.get(id) ?? NO_GROUP_RECORDS, getRecordExpiryMs(nowMs, route), nowMs),
+        ),
       );
       for (const group of batch) {
         if (rejected.has(group.id)) unfinished.push(group);

@@ -49,7 +49,7 @@ const recordWith = (
   pending,
   lastNotified,
 });
-const to = (sendResolved: boolean) => ({ sendResolved });
+const to = (sendResolved: boolean) => ({ kind: 'webhook', sendResolved });
 const failure = { kind: 'retryable', reason: 'serverError', message: 'unexpected status code 503' } as const;
 
 describe('decideDeliveryStep', () => {

@@ -1,5 +1,5 @@
 import { unique } from '@tocsin/common/collections';
-import { hasEntries } from '@tocsin/common/records';
+import { filterEntries, hasEntries } from '@tocsin/common/records';
 import type { TextMap } from '@tocsin/go/maps';
 import { labelHash } from '@tocsin/labels/label-hash';
 import { listAlertNames } from '../../receivers/templates/alert-texts';
@@ -32,7 +32,7 @@ import {
   wasDelayedByRateLimit,
 } from '../../storage/notifications/notification-record';
 import { inheritFailover } from '../failover/failover';
-import { decideAcknowledgement } from '../flush-steps/notify-of-acknowledgements';
+import { decideAcknowledgement, showsAsAcknowledged } from '../flush-steps/notify-of-acknowledgements';
 import { decideNotification, filterOpenAlerts } from '../flush-steps/notify-of-changes';
 import { getRetryDelayMs } from './retries/backoff';
 import { clearUnfinished } from './unfinished-attempts';
@@ -54,7 +54,7 @@ export type DeliveryStep =
  */
 export function decideDeliveryStep(
   record: NotificationRecord<NotifiedAlert>,
-  { sendResolved }: Pick<Integration, 'sendResolved'>,
+  { kind, sendResolved }: Pick<Integration, 'kind' | 'sendResolved'>,
   nowMs: number,
   startedAtMs = 0,
   heldBackUntilMs = -Infinity,
@@ -71,7 +71,7 @@ export function decideDeliveryStep(
   const input = { firing, resolved, sendResolved, repeatIntervalMs, nowMs: decidedAtMs, onMuted };
   const usual = decideNotification(lastNotified, input);
   const isOnCall = pending.kind === 'page' || pending.kind === 'acknowledgement' || pending.acknowledged !== undefined;
-  const verdict = isOnCall ? withOnCall(usual, pending, lastNotified) : usual;
+  const verdict = isOnCall ? withOnCall(usual, kind, pending, lastNotified) : usual;
   if (verdict === 'none') return { kind: 'superseded', next: { ...record, pending: null } };
   // A page can wait for a limit beyond its deadline, so a notifier that has just started must leave it in the queue.
   const isQueuedPage = pending.kind === 'page' && wasDelayedByRateLimit(pending, heldBackUntilMs);
@@ -141,15 +141,16 @@ function onlyThese(alerts: readonly NotifiedAlert[], wanted: ReadonlySet<Notifie
  */
 function withOnCall(
   verdict: ReturnType<typeof decideNotification>,
+  kind: string,
   pending: PendingNotification,
   lastNotified: DeliveredNotification | null,
 ): ReturnType<typeof decideNotification> {
-  const known = lastNotified?.acknowledged ?? {};
+  const known = lastNotified?.acknowledged;
   const reported = Object.entries(pending.acknowledged ?? {});
   const isAcknowledgement = findAnnouncedAcknowledgement(pending) !== undefined;
   const decided = decideAcknowledgement(verdict, lastNotified, {
-    hasUnreported: isAcknowledgement && reported.some(([name, atMs]) => known[name] !== atMs),
-    isOutdated: reported.some(([name, atMs]) => atMs === null && known[name] !== undefined),
+    hasUnreported: isAcknowledgement && reported.some(([name, atMs]) => known?.[name] !== atMs),
+    isOutdated: reported.some(([name, atMs]) => atMs === null && showsAsAcknowledged(kind, known, name)),
   });
   const isUndeliveredPage = pending.kind === 'page' && pending.pagedAtMs !== lastNotified?.pagedAtMs;
   if (decided === 'none' && isUndeliveredPage) return pending.reason;
@@ -358,10 +359,7 @@ function toDeliveredNotification(
 ): DeliveredNotification {
   const { sequence, reason, alerts } = delivered;
   const pagedAtMs = delivered.kind === 'page' ? delivered.pagedAtMs : previous?.pagedAtMs;
-  const isAcknowledgement = reason === 'acknowledged';
-  // After a timeout with no data, the receiver's incident stays open and acknowledged.
-  const isLeftOpen = reason === 'no data' && !alerts.some(isNotifiedAsFiring);
-  const acknowledged = updateKnownAcknowledgements(delivered, isAcknowledgement || isLeftOpen ? previous : null);
+  const acknowledged = updateKnownAcknowledgements(delivered, previous?.acknowledged);
   const common = {
     sequence,
     atMs: nowMs,
@@ -370,7 +368,7 @@ function toDeliveredNotification(
     ...(hasEntries(receiverData) && { receiverData }),
   };
   // An acknowledgement update doesn't change which alerts the receiver knows as firing.
-  if (isAcknowledgement && previous !== null) return { ...previous, ...common };
+  if (reason === 'acknowledged' && previous !== null) return { ...previous, ...common };
   // A first notification starts with an empty list of timed-out alerts. Otherwise, an old timeout would keep the next
   // resolved notification from closing the receiver's incident. After a lost record, a first notification is only
   // a repeat.
@@ -397,15 +395,32 @@ function toDeliveredNotification(
   return { ...notification, open: [...open], hashing: previous.hashing };
 }
 
-/** Returns the acknowledgement times, by fingerprint, that the receiver knows after this delivery. */
+/** Returns `DeliveredNotification.acknowledged` after this delivery. */
 function updateKnownAcknowledgements(
   delivered: PendingNotification,
-  previous: DeliveredNotification | null,
+  known: DeliveredNotification['acknowledged'],
 ): DeliveredNotification['acknowledged'] {
-  if (delivered.acknowledged === undefined && previous?.acknowledged === undefined) return undefined;
-  const reported = Object.entries({ ...previous?.acknowledged, ...delivered.acknowledged });
+  const kept = known && keepAcknowledgements(delivered, known);
+  if (delivered.acknowledged === undefined) return kept;
+  const reported = Object.entries({ ...kept, ...delivered.acknowledged });
   const acknowledged = reported.flatMap(([fingerprint, atMs]) => (atMs === null ? [] : [[fingerprint, atMs] as const]));
-  return acknowledged.length === 0 ? undefined : Object.fromEntries(acknowledged);
+  return acknowledged.length === 0 && kept === undefined ? undefined : Object.fromEntries(acknowledged);
+}
+
+/**
+ * Returns the `known` acknowledgements that outlast a delivery. Undefined if it resolves the receiver's incident, or
+ * reopens it for an unacknowledged alert. A timeout with no data does neither.
+ */
+function keepAcknowledgements(
+  { reason, alerts }: PendingNotification,
+  known: Readonly<Record<string, number>>,
+): DeliveredNotification['acknowledged'] {
+  if (reason === 'acknowledged') return known;
+  const firing = alerts.filter(isNotifiedAsFiring);
+  if (firing.length === 0) return reason === 'no data' ? known : undefined;
+  if (firing.some(({ acknowledgedBy }) => acknowledgedBy === undefined)) return undefined;
+  const listed = new Set(firing.map(({ fingerprint }) => fingerprint));
+  return filterEntries(known, (fingerprint) => listed.has(fingerprint));
 }
 
 function splitFingerprints({ alerts }: PendingNotification): { firing: string[]; resolved: string[] } {

@@ -18,7 +18,8 @@ export const notifyOfAcknowledgements = forEachDraft((draft, { members }) => {
   const unreported = findUnreportedAcknowledgements(kind, record.lastNotified, members);
   // Unacknowledging a PagerDuty incident would page immediately. So if PagerDuty is a target of an escalation policy,
   // Tocsin waits until its step runs.
-  const outdated = isOwn || supportsPartialAcknowledgement(kind) ? findOutdatedAcknowledgements(record, members) : [];
+  const outdated =
+    isOwn || supportsPartialAcknowledgement(kind) ? findOutdatedAcknowledgements(kind, record, members) : [];
   const verdict = decideAcknowledgement(draft.verdict, record.lastNotified, {
     hasUnreported: unreported.length > 0,
     isOutdated: outdated.length > 0,
@@ -64,6 +65,7 @@ function findUnreportedAcknowledgements(
 
 /** Returns the unacknowledged alerts that the receiver may still show as acknowledged. */
 export function findOutdatedAcknowledgements(
+  kind: string,
   { lastNotified, pending }: NotificationRecord,
   { unacknowledged }: Pick<AlertsByState, 'unacknowledged'>,
 ): readonly StoredAlert[] {
@@ -71,7 +73,21 @@ export function findOutdatedAcknowledgements(
   // Include the pending notification, because it may be arriving at the receiver right now. The delivery checks again
   // before it sends anything.
   const known = { ...lastNotified?.acknowledged, ...pending?.acknowledged };
-  return filterOpenAlerts(lastNotified, unacknowledged).filter(({ fingerprint }) => known[fingerprint] !== undefined);
+  return filterOpenAlerts(lastNotified, unacknowledged).filter(({ fingerprint }) =>
+    showsAsAcknowledged(kind, known, fingerprint),
+  );
+}
+
+/**
+ * Returns whether a receiver that knows of these acknowledgements shows an alert as acknowledged. An incident is
+ * acknowledged as a whole, even for the alerts that were suppressed or resolved at the time.
+ */
+export function showsAsAcknowledged(
+  kind: string,
+  known: PendingNotification['acknowledged'],
+  fingerprint: string,
+): boolean {
+  return known !== undefined && (!supportsPartialAcknowledgement(kind) || known[fingerprint] !== undefined);
 }
 
 /**
@@ -79,20 +95,14 @@ export function findOutdatedAcknowledgements(
  * or null for an unacknowledged alert. Undefined if it tells nothing.
  */
 export function listReportedAcknowledgements(
-  {
-    integration: { kind, ignoresAcknowledgements },
-    record: { lastNotified },
-  }: Pick<NotificationDraft, 'integration' | 'record'>,
+  { integration: { kind, ignoresAcknowledgements } }: Pick<NotificationDraft, 'integration'>,
   firing: readonly StoredAlert[],
   outdated: readonly StoredAlert[],
   { acknowledged }: AlertsByState,
 ): PendingNotification['acknowledged'] {
   if (ignoresAcknowledgements) return undefined;
-  // Some receivers have a single incident for the whole group. Only an acknowledgement update acknowledges that
-  // incident, and it then stays acknowledged until a notification lists an unacknowledged alert. A new alert that
-  // waits for its escalation step isn't listed yet, and its page must still reopen the incident.
-  const staysAcknowledged = lastNotified?.acknowledged !== undefined && firing.every((one) => acknowledged.has(one));
-  const taken = (supportsPartialAcknowledgement(kind) || staysAcknowledged ? firing : []).flatMap((alert) => {
+  // Only an acknowledgement update acknowledges an incident.
+  const taken = (supportsPartialAcknowledgement(kind) ? firing : []).flatMap((alert) => {
     const atMs = acknowledged.get(alert)?.atMs;
     return atMs === undefined ? [] : [[alert.fingerprint, atMs] as const];
   });

@@ -3,11 +3,13 @@ import { isResolved } from '@tocsin/labels/alert';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
 import { mapAlertLists, toAlertReference } from '../../storage/notifications/alert-references';
 import { getDeliveryDeadlineMs, isPageQueued } from '../../receivers/delivery';
+import { pagesForIncidents } from '../../receivers/integration-kinds';
 import type { Escalation } from '../../storage/notifications/escalation';
 import type { GroupChanges, RecordChange } from '../../storage/notifications/notification-log';
 import {
   type AlertReference,
   failPending,
+  hasAcknowledged,
   isInterrupted,
   isOverdue,
   getNextSequence,
@@ -32,6 +34,7 @@ import {
   type FlushStep,
 } from './flush';
 import { keepAwaitedAlerts } from './hold-after-import';
+import { assumeIncidentStopsPaging } from './incident-state';
 import { dropUntrackedAlerts, leaveOutSuppressed } from './leave-out-suppressed';
 import { notifyOfAcknowledgements } from './notify-of-acknowledgements';
 import { notifyOfChanges, repeatNotification } from './notify-of-changes';
@@ -59,12 +62,6 @@ const STEPS: readonly { readonly step: FlushStep; readonly isNeeded?: (context: 
   { step: closeResolvedGroup, isNeeded: ({ onCall }) => onCall.hasPolicy },
   { step: keepAwaitedAlerts, isNeeded: ({ awaitedByIntegration }) => awaitedByIntegration !== undefined },
 ];
-
-/** Returns whether any receiver was last told that an alert is acknowledged. */
-function hasAcknowledged(records: FlushContext['records']): boolean {
-  for (const { lastNotified } of records.values()) if (lastNotified?.acknowledged !== undefined) return true;
-  return false;
-}
 
 function decideDrafts(flush: FlushState): FlushState {
   let decided = flush;
@@ -186,7 +183,7 @@ function applyDraft(
       resolved: resolved.map(({ fingerprint }) => fingerprint),
       ...(last && { sentAtMs: last.sentAtMs ?? last.atMs }),
       // The receiver's incident stays open and acknowledged.
-      ...(last?.acknowledged && { acknowledged: last.acknowledged }),
+      ...(last?.acknowledged && pagesForIncidents(integration.kind) && { acknowledged: last.acknowledged }),
     };
     return {
       ...base,
@@ -212,7 +209,8 @@ function applyDraft(
     ...decideKind(draft),
     group,
   };
-  return { ...base, sequence, pending: toStored(pending), isCancelled: false };
+  const next = { ...base, sequence, pending: toStored(pending), isCancelled: false };
+  return assumeIncidentStopsPaging(integration.kind, next);
 }
 
 function decideKind({ page, acknowledgement, integration: { isOwn } }: NotificationDraft): PendingKind<NotifiedAlert> {

@@ -150,6 +150,8 @@ function continueContact(
   if (parts.length === 0) return null;
   const latest = parts.reduce((a, b) => (b.sequence > a.sequence ? b : a));
   const acknowledged = parts.flatMap((part) => Object.entries(part.acknowledged ?? {}));
+  // An edit that is undone brings back the group's own incident, which may still be acknowledged.
+  const hasAcknowledged = [current.lastNotified, ...parts].some((one) => one?.acknowledged !== undefined);
   // A later page of an escalation that is over must not count for one that continues.
   const pagedAtMs = findMax(
     selectRunning(sources),
@@ -161,7 +163,7 @@ function continueContact(
     firing: unique(parts.flatMap(({ firing }) => firing)),
     open: unique(parts.flatMap(listOpenFingerprints)),
     ...(pagedAtMs > NEVER_PAGED_MS && { pagedAtMs }),
-    ...(acknowledged.length > 0 && { acknowledged: Object.fromEntries(acknowledged) }),
+    ...(hasAcknowledged && { acknowledged: Object.fromEntries(acknowledged) }),
   };
   return { ...current, sequence: Math.max(current.sequence, latest.sequence), lastNotified };
 }
@@ -184,7 +186,7 @@ function narrowNotification(notified: DeliveredNotification, alerts: ReadonlySet
     firing: selectListed(alerts, notified.firing),
     resolved: [],
     open,
-    ...(acknowledged.length > 0 && { acknowledged: Object.fromEntries(acknowledged) }),
+    ...(notified.acknowledged && { acknowledged: Object.fromEntries(acknowledged) }),
     ...(keepsMessage && { receiverData }),
   };
 }

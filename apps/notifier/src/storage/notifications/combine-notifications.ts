@@ -46,8 +46,12 @@ export function combineNotifications(
   const maybeAcknowledged = open
     .filter((one) => earlier.acknowledged?.[one] !== undefined && later.acknowledged?.[one] === undefined)
     .map((one) => [one, UNKNOWN_TIME_MS] as const);
+  // An incident stays acknowledged even if none of the acknowledged alerts is still open.
+  const addsAcknowledged =
+    maybeAcknowledged.length > 0 || (earlier.acknowledged !== undefined && later.acknowledged === undefined);
   const addsNothing =
-    timeouts.length + maybeAcknowledged.length === 0 &&
+    timeouts.length === 0 &&
+    !addsAcknowledged &&
     firing.length === later.firing.length &&
     resolved.length === later.resolved.length &&
     open.length === listOpenFingerprints(later).length;
@@ -60,7 +64,7 @@ export function combineNotifications(
     resolved,
     ...(hasOpen && { open }),
     ...(timeouts.length > 0 && { withoutData: { ...later.withoutData, ...Object.fromEntries(timeouts) } }),
-    ...(maybeAcknowledged.length > 0 && {
+    ...(addsAcknowledged && {
       acknowledged: { ...later.acknowledged, ...Object.fromEntries(maybeAcknowledged) },
     }),
   });

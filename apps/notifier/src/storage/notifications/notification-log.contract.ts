@@ -341,6 +341,16 @@ export function describeNotificationLog(name: string, open: () => Promise<Notifi
       }
     });
 
+    it('keeps records beyond its retention if their expiry says so', async () => {
+      await a.write([aWrite('g1', [change(0, aRecord(1))])]);
+      const expiresAtMs = harness.clock.nowMs() + 3 * RETENTION_MS;
+      await a.expire([{ groupId: 'g1', expiresAtMs, outlastsRetention: true }]);
+      await harness.elapse(2 * RETENTION_MS);
+      expect(await recordOf(b, 'g1', 'x')).toBeDefined();
+      await harness.elapse(RETENTION_MS + 1);
+      expect(await recordOf(b, 'g1', 'x')).toBeUndefined();
+    });
+
     it('does not extend the expiry for a write with `keepsExpiry`', async () => {
       await a.write([aWrite('g1', [change(0, aRecord(1))])]);
       await a.expire([{ groupId: 'g1', expiresAtMs: harness.clock.nowMs() + 60_000 }]);

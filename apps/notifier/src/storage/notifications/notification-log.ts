@@ -17,11 +17,16 @@ export abstract class NotificationLog {
    */
   abstract write(writes: readonly RecordWrite[]): Promise<readonly RecordWriteResult[]>;
 
-  /**
-   * Schedules the deletion of these groups' records for `expiresAtMs`, capped by the log's retention. A later write
-   * cancels the deletion, unless it sets `keepsExpiry`.
-   */
-  abstract expire(groups: readonly { groupId: string; expiresAtMs: number }[]): Promise<void>;
+  /** Schedules the deletion of these groups' records. A later write cancels it, unless it sets `keepsExpiry`. */
+  abstract expire(groups: readonly RecordExpiry[]): Promise<void>;
+}
+
+/** When to delete the records of an empty group. */
+export interface RecordExpiry {
+  readonly groupId: string;
+  /** Epoch ms. The log's retention caps it, unless `outlastsRetention` is true. */
+  readonly expiresAtMs: number;
+  readonly outlastsRetention?: boolean;
 }
 
 /** The notification records of some groups, read at a known position of the change stream. */

@@ -16,6 +16,7 @@ import {
   type LoadedRecords,
   type NotificationLog,
   parseFailedNotificationKey,
+  type RecordExpiry,
   type RecordWrite,
   type RecordWriteResult,
 } from './notification-log';
@@ -92,13 +93,13 @@ export class RedisNotificationLog implements NotificationLog, FailedNotification
     return results;
   }
 
-  async expire(groups: readonly { groupId: string; expiresAtMs: number }[]): Promise<void> {
+  async expire(groups: readonly RecordExpiry[]): Promise<void> {
     if (groups.length === 0) return;
     const { redis, keys, clock, retentionMs = Infinity } = this.options;
     const nowMs = clock.nowMs();
     const pipeline = redis.pipeline();
-    for (const { groupId, expiresAtMs } of groups) {
-      const keptMs = Math.min(expiresAtMs - nowMs, retentionMs);
+    for (const { groupId, expiresAtMs, outlastsRetention } of groups) {
+      const keptMs = Math.min(expiresAtMs - nowMs, outlastsRetention ? Infinity : retentionMs);
       pipeline.pexpire(keys.notificationRecords(groupId), Math.max(1, keptMs));
     }
     const replies = await pipeline.exec();

@@ -4,7 +4,7 @@ import { AlertStore, type AlertWrite } from '../../../storage/alerts/alert-store
 import { createSettleWrite, MAX_BATCH_WRITES } from '../../../storage/alerts/plan-writes';
 import { FlushQueue } from '../../../storage/notifications/due-queues';
 import { type GroupRecords, NO_GROUP_RECORDS } from '../../../storage/notifications/group-records';
-import { NotificationLog } from '../../../storage/notifications/notification-log';
+import { NotificationLog, type RecordExpiry } from '../../../storage/notifications/notification-log';
 import {
   isNotifiedAsFiring,
   isStillDue,
@@ -17,8 +17,6 @@ import { MicroBatch } from './micro-batch';
 import { findAlertsLeavingGroup } from '../record-transitions';
 
 const MAX_BATCH = 128;
-
-type Expiry = Parameters<NotificationLog['expire']>[0][number];
 
 /**
  * Settles resolved alerts, which removes them from their group, once all of the group's integrations have been
@@ -33,7 +31,7 @@ export class SettleDeliveredService {
   private readonly writes = new MicroBatch<AlertWrite, void>(async (writes) => {
     await this.alertStore.commit({ writes, arms: [] });
   }, MAX_BATCH_WRITES);
-  private readonly expiries = new MicroBatch<Expiry, void>((groups) => this.records.expire(groups), MAX_BATCH);
+  private readonly expiries = new MicroBatch<RecordExpiry, void>((groups) => this.records.expire(groups), MAX_BATCH);
   private readonly removals = new MicroBatch<MemberRevision, void>(
     (all) => this.flushQueue.removeUnchanged(all),
     MAX_BATCH,
