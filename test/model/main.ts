@@ -4,6 +4,7 @@ import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { checkEvaluators } from './evaluators/play-evaluators';
+import { checkDays } from './incidents/play-days';
 import { describeFailure } from './many-traces';
 import { checkNight } from './night/random-nights';
 import { runSeed } from './run-trace';
@@ -20,6 +21,14 @@ const PROGRESS_INTERVAL_MS = 60_000;
 /** Objects of a trace live shortly. More space for new ones saves garbage collections. */
 const execArgv = ['--max-semi-space-size=32'];
 
+/** Plays a seed of each model that has a flag. Returns a report of the failure, or null if there is none. */
+const CHECKS = {
+  exact: (seed: number) => checkTrace(seed, true),
+  nights: checkNight,
+  evaluators: checkEvaluators,
+  incidents: checkDays,
+};
+
 const { values } = parseArgs({
   options: {
     traces: { type: 'string', default: '10000' },
@@ -28,11 +37,13 @@ const { values } = parseArgs({
     exact: { type: 'boolean', default: false },
     nights: { type: 'boolean', default: false },
     evaluators: { type: 'boolean', default: false },
+    incidents: { type: 'boolean', default: false },
     part: { type: 'string' },
   },
 });
 const [traces, jobs] = [Number(values.traces), Number(values.jobs)];
 const first = Number(values.seed ?? Math.floor(Math.random() * 2 ** 30));
+const model = (Object.keys(CHECKS) as (keyof typeof CHECKS)[]).find((name) => values[name]);
 
 if (values.part === undefined) await playAll();
 else await playPart(Number(values.part));
@@ -55,7 +66,7 @@ async function playAll(): Promise<void> {
       played++;
       if (report === null) return;
       failed.push(seed);
-      console.log(report);
+      console.log(`${report}\n${describeReplay(seed)}\n`);
     });
     await once(child, 'exit');
   });
@@ -68,15 +79,21 @@ async function playAll(): Promise<void> {
 async function playPart(part: number): Promise<void> {
   // A trace throws hundreds of errors whose stacks no one reads.
   Error.stackTraceLimit = 0;
+  const check = model === undefined ? checkTrace : CHECKS[model];
   const getFirstSeed = (index: number): number => first + Math.floor((traces * index) / jobs);
   for (let seed = getFirstSeed(part); seed < getFirstSeed(part + 1); seed++) {
-    const report = await (values.nights ? checkNight : values.evaluators ? checkEvaluators : reportOfTrace)(seed);
+    const report = await check(seed).catch((error: unknown) => `seed ${seed} throws ${String(error)}`);
     process.send?.({ seed, report } satisfies Played);
   }
   process.disconnect?.();
 }
 
-async function reportOfTrace(seed: number): Promise<string | null> {
-  const verdict = await runSeed(seed, values.exact);
+function describeReplay(seed: number): string {
+  const flag = model === undefined ? '' : ` --${model}`;
+  return `To replay it, run: npm run model --${flag} --seed ${seed} --traces 1`;
+}
+
+async function checkTrace(seed: number, isExact = false): Promise<string | null> {
+  const verdict = await runSeed(seed, isExact);
   return verdict.found.length > 0 ? describeFailure(verdict) : null;
 }

@@ -53,6 +53,11 @@ export class Senders {
     return { ...event, isCutOff: lost !== undefined };
   }
 
+  /** Lets an alert that has timed out return as a new firing, as it does if its sender has lost its state. */
+  forgetStart(alert: string): void {
+    this.cutOff.delete(alert);
+  }
+
   /** The last message has an end in the near future. */
   private async timeOut(event: AlertEvent, known: Alert): Promise<NightEvent> {
     const { nowMs } = this.cluster.world;
