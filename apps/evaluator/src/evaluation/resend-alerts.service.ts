@@ -6,6 +6,7 @@ import { AlertSender, selectAlertsToResend } from '../sending/alerts-to-send';
 import { NO_ALERTS } from '../state/alert-state';
 import { type GroupEvaluation, type StatesBefore, toSendContext } from './evaluation';
 import { EvaluationOptions } from './evaluation-options';
+import { markUnconfirmedAlerts } from './unconfirmed-alerts';
 
 /**
  * How often to resend alerts during a long evaluation. Alertmanager resolves an alert that isn't resent for about four
@@ -29,7 +30,8 @@ export class ResendAlertsService {
   ) {}
 
   /** Starts resending the alerts in `before`. The caller stops the task when the evaluation ends. */
-  start({ group, evaluationTimeMs, signal }: GroupEvaluation, before: StatesBefore): PeriodicTask {
+  start(evaluation: GroupEvaluation, before: StatesBefore): PeriodicTask {
+    const { group, evaluationTimeMs, signal } = evaluation;
     const { sender, clock } = this;
     let slotMs = evaluationTimeMs - RESEND_LEAD_MS;
     // Failures can be ignored here: the next round tries again, and the evaluation's result is retried until it is
@@ -38,7 +40,8 @@ export class ResendAlertsService {
       const context = toSendContext({ group, evaluationTimeMs: clock.nowMs() }, this.active, this.options);
       const alerts = group.rules.flatMap((rule) => {
         if (rule.kind === 'recording') return [];
-        return selectAlertsToResend(rule, before.alerts.get(rule.id) ?? NO_ALERTS, context).messages;
+        const stored = markUnconfirmedAlerts(rule, before.alerts.get(rule.id) ?? NO_ALERTS, evaluation, this.options);
+        return selectAlertsToResend(rule, stored, context).messages;
       });
       if (alerts.length > 0 && !signal.aborted)
         await sender.send({ v: 1, ruleGroupId: group.id, slotMs: slotMs++, alerts });

@@ -41,6 +41,8 @@ export interface Firing {
   readonly keepFiringSinceMs: number | null;
   /** Why the alert will resolve, while `keep_firing_for` keeps it firing. */
   readonly resolution?: Resolution | undefined;
+  /** Set from a long downtime until a query returns the alert again. It isn't sent meanwhile (ADR 73). */
+  readonly isUnconfirmed?: true | undefined;
   /** Set while the alert has no data. */
   readonly noData?: NoDataState | undefined;
 }

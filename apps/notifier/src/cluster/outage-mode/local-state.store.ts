@@ -174,7 +174,8 @@ function suspendTimeout(
   nowMs: number,
 ): { alert: Alert; suspended: SuspendedTimeout } | null {
   const leftMs = getRemainingLifetimeMs(alert, { sinceMs: steadyAtMs, noticedMs: nowMs + 1 });
-  if (leftMs === null) return null;
+  // The timeout of an unconfirmed alert notifies no one, and its group's resolved notification waits for it.
+  if (leftMs === null || alert.isUnconfirmed) return null;
   const { timeout } = alert;
   return { alert: { ...alert, endsAtMs: SUSPENDED_END_MS, timeout: true }, suspended: { leftMs, timeout } };
 }

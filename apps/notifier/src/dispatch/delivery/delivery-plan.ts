@@ -52,7 +52,7 @@ export type DeliveryResult =
       step: Exclude<DeliveryStep, { kind: 'send' | 'nothing' }>;
       decidedAtMs: number;
     }
-  /** The notification refers to an alert that no longer exists. */
+  /** The notification refers to an alert that no longer exists, or that is unconfirmed. */
   | { kind: 'incomplete'; claimed: ClaimedDelivery }
   /** A page to a phone has no open alerts left. */
   | { kind: 'call dropped'; claimed: ClaimedDelivery; pending: ExpandedNotification }

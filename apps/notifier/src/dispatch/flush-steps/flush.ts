@@ -30,7 +30,7 @@ import type {
 import { findSuppressed, type SuppressedBy, type Suppression } from '../../suppression/suppression';
 import type { GroupRef } from '../groups';
 import { assumeOpenIfHistoryLost } from './lost-history';
-import { dropAlertsRefiredSinceBackup } from './restored-state';
+import { dropAlertsRefiredSinceBackup, dropTimedOutUnconfirmed } from './restored-state';
 
 /** The state of one group's flush, which passes through the steps in `who-is-notified.ts`. */
 export interface FlushState {
@@ -109,6 +109,8 @@ export interface FlushContext {
   readonly startedAtMs: number;
   /** The group's alerts, in the order in which notifications list them. */
   readonly members: readonly StoredAlert[];
+  /** The alerts that are left out of `members`, because no sender has confirmed them since a long downtime. */
+  readonly unconfirmed: readonly StoredAlert[];
   /** What suppresses each silenced, inhibited, or muted alert, by fingerprint. */
   readonly suppressed: ReadonlyMap<string, SuppressedBy>;
   readonly isAcknowledgement: Suppression['isAcknowledgement'];
@@ -207,7 +209,7 @@ interface FlushInput extends Pick<FlushContext, 'nowMs' | 'members' | 'onCall' |
 export function createFlushContext({
   nowMs,
   group,
-  members,
+  members: all,
   integrations,
   onCall,
   records,
@@ -222,10 +224,14 @@ export function createFlushContext({
   isEarly = false,
 }: FlushInput): FlushContext {
   const { route } = group;
+  const unconfirmed = all.filter((alert) => alert.isUnconfirmed);
+  const members = unconfirmed.length === 0 ? all : all.filter((alert) => !alert.isUnconfirmed);
+  const remaining = dropTimedOutUnconfirmed(records.byIntegration, unconfirmed, nowMs);
   return {
     nowMs,
     startedAtMs,
     members,
+    unconfirmed,
     suppressed: findSuppressed(members, route, suppression),
     isAcknowledgement: suppression.isAcknowledgement,
     describe: (by) => suppression.describe(by, route),
@@ -256,7 +262,7 @@ export function createFlushContext({
         afterMs,
       }),
     ),
-    records: assumeOpenIfHistoryLost(dropAlertsRefiredSinceBackup(records.byIntegration, members), members, nowMs),
+    records: assumeOpenIfHistoryLost(dropAlertsRefiredSinceBackup(remaining, members), members, nowMs),
     groupIntervalMs: route.groupIntervalMs,
     heldBackUntilMs,
     isPausedByReceiver,

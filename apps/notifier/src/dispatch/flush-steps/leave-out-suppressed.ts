@@ -16,7 +16,7 @@ function selectAlertsForReceiver(draft: NotificationDraft, { context, members }:
   const { firing, resolved, suppressedFiring, suppressedResolved, notified } = members;
   const alerts = () => context.members.filter(({ fingerprint }) => !suppressed.has(fingerprint)).map(notified);
   const audible = { ...draft, suppressed: members, firing, resolved, alerts };
-  if (suppressed.size === 0) return audible;
+  if (suppressed.size === 0 && context.unconfirmed.length === 0) return audible;
   // As in Alertmanager, a notification without firing alerts closes the whole group for the receiver. Only otherwise
   // does the receiver still consider the suppressed alerts to be firing.
   const stillOpen = firing.length === 0 ? [] : filterOpenAlerts(draft.record.lastNotified, suppressedFiring);

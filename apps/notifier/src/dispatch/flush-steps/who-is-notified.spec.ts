@@ -56,6 +56,7 @@ const resolved = (fingerprint: string) => stored(fingerprint, NOW);
 
 function decide(members: StoredAlert[], record: NotificationRecord | null, more: Partial<FlushContext> = {}) {
   return decideFlush({
+    unconfirmed: [],
     nowMs: NOW,
     startedAtMs: 0,
     members,

@@ -118,7 +118,8 @@ export function decideFlush(context: FlushContext): FlushDecision {
     if (isChanged && hasDelivery) deliveries.push(key);
     isUndelivered ||= hasDelivery || draft.isPostponed === true;
   }
-  const settled = isUndelivered ? [] : context.members.filter((alert) => isResolved(alert, context.nowMs));
+  const all = context.members.concat(context.unconfirmed);
+  const settled = isUndelivered ? [] : all.filter((alert) => isResolved(alert, context.nowMs));
   // When resolved alerts leave the group, write the unchanged records too, to force a conflict. A notifier with a
   // different configuration may be about to notify of those alerts, and only one of the two writes may succeed. The new
   // sequence number also tells that notifier when this flush ran (see `getFlushTimeMs`).
@@ -134,7 +135,7 @@ export function decideFlush(context: FlushContext): FlushDecision {
     deliveries,
     alertsByIntegration,
     settled,
-    isEmpty: settled.length === context.members.length,
+    isEmpty: settled.length === all.length,
     members,
     escalation: decided.escalation,
     nextOnCallMs: decided.nextOnCallMs,

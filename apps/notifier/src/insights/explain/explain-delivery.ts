@@ -78,6 +78,7 @@ function describeDelivery(
   }
   if (alert === null) return explainIfItFired(explanation, group, integration, suppression);
   if (explanation.later !== null) return explainFutureDelivery(explanation.later, group, integration, suppression);
+  if (alert.isUnconfirmed) return explainUnconfirmedAlert(alert, isFiring);
   const subject = { nowMs, alert, ended, past, group, integration, suppression };
   const undelivered = explainPendingDelivery(subject);
   if (undelivered !== null) return undelivered;
@@ -106,6 +107,16 @@ function toHint(clause: Sentence): Hint {
 /** Explains that no notification about the alert was sent, and why. */
 function explainUnsent(state: DeliveryExplanation['state'], reason: Sentence): DeliveryExplanation {
   return { state, sentence: sentence`Not notified: ${reason}.`, hint: toHint(sentence`not notified: ${reason}`) };
+}
+
+/** Explains why an alert from before a long downtime notifies no one, even if it did so before. */
+function explainUnconfirmedAlert({ updatedAtMs }: StoredAlert, isFiring: boolean): DeliveryExplanation {
+  const reason = sentence`it was last sent at ${{ atMs: updatedAtMs }}, before Tocsin was down for over an hour`;
+  if (!isFiring) return asNotSent`Not notified of its timeout: ${reason}.`;
+  return {
+    ...asNotSent`No notifications until its sender confirms it: ${reason}.`,
+    hint: toHint(sentence`waiting for its sender to confirm it after a long downtime`),
+  };
 }
 
 /** A wait up to this long surprises no one. */

@@ -1,16 +1,17 @@
 import { Injectable } from '@nestjs/common';
-import { chunk } from '@tocsin/common/collections';
+import { chunk, countIf } from '@tocsin/common/collections';
 import { Log, createLoggedAttempt } from '@tocsin/common/log/log';
 import { Clock, getMsUntilNextSecond } from '@tocsin/common/time/clock';
 import { PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { MAX_AHEAD_MS, type TimeAhead, isImplausiblyInFuture } from '@tocsin/common/time/set-back';
 import { formatRfc3339Millis } from '@tocsin/go/time/rfc3339';
+import { LONG_DOWNTIME_MS } from '@tocsin/labels/alert';
 import { Platform } from '@tocsin/state/instance/platform';
 import { StateConnection } from '../connection/state-connection';
 import { correctRows } from '../shared-rows/change-rows.service';
 import { RowTables } from '../shared-rows/row-tables';
-import { AlertStore, type AlertWrite, type StoredAlert } from './alert-store';
+import { AlertStore, type AlertWrite, getAlerts, type StoredAlert } from './alert-store';
 import { Liveness, DOWNTIME_AFTER_MS } from './liveness.store';
 import { MAX_BATCH_WRITES } from './plan-writes';
 import { rewriteAlerts } from './reopen-alerts';
@@ -35,6 +36,8 @@ export class DowntimeRecoveryService {
   /** Time of the last heartbeat. */
   private latestMs = Infinity;
   private latestMonotonicMs = 0;
+  /** When this process started, or continued after a long suspension, epoch ms. */
+  private runningSinceMs = 0;
   /** The last forward jump of the clock. Null if there was none, or if the clock has been set back since. */
   private ahead: TimeAhead | null = null;
   /** Monotonic time of the last heartbeat that was stored, ms. */
@@ -122,6 +125,7 @@ export class DowntimeRecoveryService {
     const jumpMs = nowMs - this.latestMs - (monotonicMs - this.latestMonotonicMs);
     if (isImplausiblyInFuture(this.latestMs, nowMs)) await this.correctTimes(nowMs, jumpMs);
     if (jumpMs > MAX_AHEAD_MS) this.ahead = { fromMs: nowMs - MAX_AHEAD_MS, byMs: jumpMs };
+    if (Math.abs(nowMs - this.latestMs) > LONG_DOWNTIME_MS) this.runningSinceMs = nowMs;
     this.latestMs = nowMs;
     this.latestMonotonicMs = monotonicMs;
     const beat = await this.liveness.beat(nowMs);
@@ -133,7 +137,9 @@ export class DowntimeRecoveryService {
     }
     this.clearAtMs = null;
     this.downtimeSinceMs = beat.sinceMs;
-    return !(await this.restoreAlerts({ sinceMs: beat.sinceMs, noticedMs: nowMs }));
+    // Redis has no heartbeats for the time of its own outage either, but this notifier received alerts during that.
+    const isLong = this.runningSinceMs - beat.sinceMs > LONG_DOWNTIME_MS;
+    return !(await this.restoreAlerts({ sinceMs: beat.sinceMs, noticedMs: nowMs, isLong }));
   }
 
   /** Extends the alerts by the downtime. Returns false if another notifier holds the lock and is doing so. */
@@ -162,14 +168,17 @@ export class DowntimeRecoveryService {
       await rewriteAlerts(this.alertStore, batch, (alert) => this.extend(alert, outage, this.clock.nowMs()));
       if ((await this.lock(batch.at(-1) ?? '')) === null) return false;
     }
+    const alerts = countIf(getAlerts(this.alertStore.alerts, fingerprints), (alert) => alert.isUnconfirmed === true);
+    if (alerts > 0)
+      this.log.warn('Alerts from before a long downtime notify no one until they are sent again', { alerts });
     await this.liveness.recovered(this.platform.instance, this.clock.nowMs());
     return true;
   }
 
   private extend(alert: StoredAlert, outage: Downtime, nowMs: number): AlertWrite | null {
     const write = restoreLifetime(alert, outage, nowMs);
-    if (write?.kind !== 'touch') return write;
-    const { endsAtMs } = write;
+    if (write?.kind !== 'touch' && write?.kind !== 'store') return write;
+    const { endsAtMs } = write.kind === 'store' ? write.alert : write;
     this.extended.set(alert.fingerprint, { beforeMs: alert.endsAtMs, endsAtMs, leftMs: endsAtMs - nowMs });
     return write;
   }

@@ -72,6 +72,26 @@ describe('DowntimeRecoveryService', () => {
     expect(setup.clock.pendingTimers).toBe(0);
   });
 
+  it.each([
+    ['Tocsin', true],
+    ['Redis', undefined],
+  ])('marks an alert as unconfirmed only if Tocsin itself was down: two hours without %s', async (what, expected) => {
+    const setup = new Setup();
+    const { clock, alertStore, liveness } = setup;
+    const times = { updatedAtMs: clock.nowMs(), endsAtMs: clock.nowMs() + 4 * MINUTE_MS };
+    await setup.outage(what === 'Tocsin' ? 120 * MINUTE_MS : 0);
+    alertStore.put(anAlert('a', { ...times, generatorURL: 'http://prometheus/graph' }));
+    // In outage mode, heartbeats go to a state in memory.
+    const inOutageMode = vi.spyOn(liveness, 'beat').mockResolvedValue({ kind: 'ok' });
+    const guard = setup.guard();
+    await guard.start();
+    await clock.advance(what === 'Redis' ? 120 * MINUTE_MS : 0);
+    inOutageMode.mockRestore();
+    await clock.advance(1_000);
+    await guard.stop();
+    expect([setup.endsIn('a'), alertStore.alerts.get('a')?.isUnconfirmed]).toEqual([4 * MINUTE_MS, expected]);
+  });
+
   it('reports a suspended machine as a gap, even before its next heartbeat', async () => {
     const setup = new Setup();
     const { clock } = setup;

@@ -25,6 +25,7 @@ const FIELDS: LargeValues<Omit<AlertFields, 'resolution'>> = {
   startsAtOffsetMin: [],
   endsAtOffsetMin: [],
   snapshotAtMs: [],
+  isUnconfirmed: [],
   timeout: [],
 };
 

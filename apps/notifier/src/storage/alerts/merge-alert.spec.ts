@@ -139,7 +139,13 @@ describe('mergeAlert', () => {
     const stored = { ...sentAt('old', [100, 1_100, 500]), version: 7, settledIn: ['g'] };
     const merged = mergeAlert(stored, sentAt('new', [200, 1_050, 400]), nowMs);
     expect(Object.keys(merged).sort()).toEqual(
-      Object.keys({ ...sentAt('old', [0, 0, 0]), resolution: '', snapshotAtMs: 0, returnsAtMs: [] }).sort(),
+      Object.keys({
+        ...sentAt('old', [0, 0, 0]),
+        resolution: '',
+        isUnconfirmed: true,
+        snapshotAtMs: 0,
+        returnsAtMs: [],
+      }).sort(),
     );
   });
 });

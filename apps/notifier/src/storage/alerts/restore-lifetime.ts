@@ -8,17 +8,32 @@ export interface Downtime {
   readonly sinceMs: number;
   /** The first heartbeat afterwards, epoch ms. From then on alerts are received again. */
   readonly noticedMs: number;
+  /** Whether Tocsin itself, and not only its Redis, was down for longer than `LONG_DOWNTIME_MS`. Defaults to false. */
+  readonly isLong?: boolean;
 }
+
+/**
+ * The longest lifetime of an unconfirmed alert, because its group's resolved notification waits for it. Prometheus
+ * resends its alerts about once a minute.
+ */
+const MAX_UNCONFIRMED_MS = 5 * 60_000;
 
 /**
  * Returns the write that extends an alert after downtime. The alert gets back the lifetime that it had left when the
  * downtime began, because its sender couldn't refresh it. Returns null if the alert needs no extension.
+ *
+ * If its end passed during a long downtime, a rule engine's alert is also marked as unconfirmed. An alert without a
+ * `generatorURL` isn't, because a script may never send it again.
  *
  * `updatedAtMs` doesn't change, so that a message that was sent during the downtime still counts as newer.
  */
 export function restoreLifetime(alert: StoredAlert, outage: Downtime, nowMs: number): AlertWrite | null {
   const leftMs = getRemainingLifetimeMs(alert, outage);
   if (leftMs === null) return null;
+  if (outage.isLong && alert.generatorURL !== '' && isResolved(alert, outage.noticedMs)) {
+    const endsAtMs = nowMs + Math.min(leftMs, MAX_UNCONFIRMED_MS);
+    return { kind: 'store', expected: alert, alert: { ...alert, endsAtMs, isUnconfirmed: true } };
+  }
   const { fingerprint, updatedAtMs } = alert;
   return { kind: 'touch', fingerprint, expected: alert, endsAtMs: nowMs + leftMs, updatedAtMs };
 }
@@ -46,7 +61,8 @@ export interface LifetimeExtension {
  * Returns the write that corrects an alert after the clock was set back, or null if the alert needs no correction.
  *
  * - An alert without an explicit end time restarts its timeout now.
- * - An alert that was extended, because the forward jump looked like downtime, gets its previous end time back.
+ * - An alert that was extended, because the forward jump looked like downtime, gets its previous end time back, and is
+ *   no longer unconfirmed.
  * - An alert that resolved only because the clock was ahead returns to its groups.
  */
 export function correctLifetime(
@@ -65,5 +81,7 @@ export function correctLifetime(
   if (isTimeoutAhead) return { ...touch, endsAtMs, updatedAtMs, ...times };
   if (extended?.endsAtMs !== endsAtMs) return null;
   const previousMs = Math.max(extended.beforeMs, nowMs + extended.leftMs);
-  return previousMs < endsAtMs ? { ...touch, endsAtMs: previousMs, updatedAtMs } : null;
+  if (previousMs >= endsAtMs) return null;
+  if (!alert.isUnconfirmed) return { ...touch, endsAtMs: previousMs, updatedAtMs };
+  return { kind: 'store', expected: alert, alert: { ...alert, endsAtMs: previousMs, isUnconfirmed: undefined } };
 }

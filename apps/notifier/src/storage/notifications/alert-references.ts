@@ -35,7 +35,8 @@ export function hasReferencedAlerts(alerts: Pick<AlertView, 'get'>, pending: Pen
 
 /**
  * Replaces a notification's references with the alerts. Each alert has the status and times that the flush decided on,
- * and its current annotations and `generatorURL`. Returns null if one of the alerts isn't in `alerts`.
+ * and its current annotations and `generatorURL`. Returns null if one of the alerts isn't in `alerts`, or is
+ * unconfirmed because the notification is from before a long downtime.
  */
 export function expandNotification(
   pending: PendingNotification,
@@ -46,7 +47,7 @@ export function expandNotification(
     const expanded: NotifiedAlert[] = [];
     for (const reference of references) {
       const stored = alerts.get(reference.fingerprint);
-      if (stored === undefined) {
+      if (stored === undefined || stored.isUnconfirmed) {
         isComplete = false;
         break;
       }

@@ -16,7 +16,7 @@ export function indexInhibition(rules: readonly InhibitRule[], alerts: Iterable<
  * An index that finds the source alerts that inhibit a given alert. `apply` keeps it in sync with the alert store.
  *
  * A rule's sources are grouped by the values of its `equal` labels, so the cost of a lookup doesn't depend on the
- * number of alerts. A source alert inhibits even while it is suppressed itself.
+ * number of alerts. A source alert inhibits even while it is suppressed itself, but not while it is unconfirmed.
  *
  * A source alert that has no data, for example because its host is down, inhibits only targets that have no data
  * either. It therefore can't hide the alert about the host being down, while a warning that lost its data at the same
@@ -46,14 +46,14 @@ export class InhibitionIndex {
     }));
     this.bySource = new MatcherLookup(rules.map(({ source }) => source));
     this.byTarget = new MatcherLookup(rules.map(({ target }) => target));
-    for (const alert of alerts) this.add(alert);
+    for (const alert of alerts) if (!alert.isUnconfirmed) this.add(alert);
   }
 
   /** Updates the index with changes from the alert store. A change that only affects an alert's times is cheap. */
   apply(changes: readonly AlertChange[]): void {
     for (const { fingerprint, before, after } of changes) {
-      if (after === null) this.remove(fingerprint);
-      else if (before === null) this.add(after);
+      if (after === null || after.isUnconfirmed) this.remove(fingerprint);
+      else if (before === null || before.isUnconfirmed) this.add(after);
       else this.update(after);
     }
   }
