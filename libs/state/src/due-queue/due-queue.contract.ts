@@ -53,6 +53,15 @@ export function dueQueueContract(name: string, harness: () => Promise<DueQueueHa
       expect(await queue.members('empty')).toEqual([]);
     });
 
+    it('lists the due members, without those that wait or are leased', async () => {
+      await arm('leased', -1);
+      await claimAll();
+      await arm('due', -1);
+      await arm('waiting', 60);
+      expect(await queue.dueMembers('a')).toEqual(['due']);
+      expect(await queue.dueMembers('empty')).toEqual([]);
+    });
+
     describe('claim', () => {
       it('returns due members, earliest first, and the next due time', async () => {
         await arm('late', -1);

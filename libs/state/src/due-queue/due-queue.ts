@@ -50,6 +50,9 @@ export abstract class DueQueue {
   /** Returns the IDs of all waiting and leased members, in no particular order. */
   abstract readonly members: (partition: string) => Promise<readonly string[]>;
 
+  /** Returns the IDs of the members that can be claimed now, in no particular order. */
+  abstract readonly dueMembers: (partition: string) => Promise<readonly string[]>;
+
   /** Returns the total number of waiting and leased members in these partitions. */
   abstract readonly size: (partitions: readonly string[]) => Promise<number>;
 

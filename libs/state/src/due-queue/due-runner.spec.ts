@@ -64,6 +64,31 @@ describe('DueRunner', () => {
     expect(startedMs).toEqual([999, 1_001, 2_000]);
   });
 
+  it('lets selected entries overtake a backlog, which keeps its own turns', async () => {
+    for (const at of [1, 2, 3]) await arm(`flood${at}`, -1_000 + at);
+    await arm('page1', 0);
+    await arm('page2', 100);
+    start({
+      partitions: (running) => [{ partition: 'a', max: 1 - running }],
+      selectOvertaking: (ids) => ids.filter((id) => id.startsWith('page')),
+    });
+    await clock.advance(300);
+    await completeAll(0);
+    await completeAll(1);
+    expect(batches()).toEqual([['flood1'], ['page1'], ['flood2'], ['page2']]);
+  });
+
+  it.each([
+    ['never searches entries that are on time', 0, 0],
+    ['searches a backlog once, however many batches it takes in that moment', -1_000, 1],
+  ])('%s', async (_, dueMs, searches) => {
+    for (let at = 0; at < 500; at++) await arm(`flood${at}`, dueMs);
+    const selectOvertaking = vi.fn(() => []);
+    start({ selectOvertaking });
+    await clock.advance(0);
+    expect([handed.length, selectOvertaking.mock.calls.length]).toEqual([5, searches]);
+  });
+
   it('passes members to the handler at their due times, earliest first', async () => {
     await arm('later', 700);
     await arm('b', -1);

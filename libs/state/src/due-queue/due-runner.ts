@@ -3,7 +3,7 @@ import { type Log, type LogFields, createLoggedAttempt, createFailureLog } from 
 import { formatStack } from '@tocsin/common/log/stack';
 import { type Backoff, getBackoffMs } from '@tocsin/common/time/backoff';
 import { type Clock, type Timer, getMsUntilNextSecond } from '@tocsin/common/time/clock';
-import { MAX_AHEAD_MS } from '@tocsin/common/time/set-back';
+import { hasPassed, MAX_AHEAD_MS } from '@tocsin/common/time/set-back';
 import {
   type Claim,
   type DueQueue,
@@ -31,6 +31,11 @@ export interface DueRunnerOptions {
    * end.
    */
   readonly handle: (claims: readonly LeasedClaim[]) => Promise<void>;
+  /**
+   * Selects the entries that overtake a backlog from the IDs of all that are due, most urgent first. By default, entries
+   * are taken only in the order of their due times.
+   */
+  readonly selectOvertaking?: (dueIds: readonly string[]) => readonly string[];
   /** Returns whether the runner may take work from the queue right now. */
   readonly mayClaim: () => boolean;
   /**
@@ -59,6 +64,10 @@ const RETRY_BACKOFF: Backoff = { firstMs: 100, maxMs: 2_000 };
 const CHECK_MS = 10_000;
 /** The maximum number of entries to take from one partition at a time, so that no command blocks the queue for long. */
 const MAX_CLAIMS = 256;
+/** The queue has a backlog if its next entry is this late. It is also the shortest time between two searches of it. */
+const BACKLOG_MS = 200;
+/** The pause after searching a backlog, for each of its entries. It limits searches to a few percent of the CPU time. */
+const SEARCH_PAUSE_PER_ENTRY_MS = 0.015;
 
 /**
  * A worker loop that leases due entries from a `DueQueue`, passes them to a handler, and renews their leases while the
@@ -78,6 +87,8 @@ export class DueRunner {
   private isStopped = false;
   /** When due times were last checked. */
   private checkedAtMs = Infinity;
+  /** When a backlog was last searched for entries that overtake it, and how many entries it had. */
+  private lastSearch = { atMs: -Infinity, entries: 0 };
 
   /** When to poll the queue next, epoch ms. During a poll, this holds the earliest wake-up time requested meanwhile. */
   private nextMs = Infinity;
@@ -174,14 +185,40 @@ export class DueRunner {
       if (this.isFull) return Infinity;
       const requestedAtMs = clock.nowMs();
       const { claims, nextDueMs } = await queue.claim(partitions, leaseMs);
-      if (this.isStopped) await this.release(claims);
-      else this.handOut(await this.lease(claims, requestedAtMs));
-      // After a slow response the leases may end before the next renewal.
-      if (claims.length > 0 && clock.nowMs() - requestedAtMs > leaseMs / 3) void this.active.renew();
+      await this.begin(claims, requestedAtMs);
       if (nextDueMs === null) return Infinity;
+      // Entries overtake only after a batch from the front of the queue, so the backlog can't starve.
+      if (nextDueMs < requestedAtMs - BACKLOG_MS) await this.claimOvertaking(partitions);
       if (claims.length === 0 || nextDueMs > clock.nowMs()) return nextDueMs;
     }
     return Infinity;
+  }
+
+  /** Takes one batch of the entries that overtake a backlog, even if that exceeds the partition's capacity. */
+  private async claimOvertaking(partitions: readonly PartitionCapacity[]): Promise<void> {
+    const { queue, clock, leaseMs, selectOvertaking } = this.options;
+    const pauseMs = Math.max(BACKLOG_MS, this.lastSearch.entries * SEARCH_PAUSE_PER_ENTRY_MS);
+    if (selectOvertaking === undefined || !hasPassed(pauseMs, this.lastSearch.atMs, clock.nowMs())) return;
+    this.lastSearch = { atMs: clock.nowMs(), entries: 0 };
+    for (const { partition } of partitions) {
+      const dueIds = await queue.dueMembers(partition);
+      this.lastSearch.entries += dueIds.length;
+      const ids = selectOvertaking(dueIds).slice(0, MAX_CLAIMS);
+      if (ids.length === 0) continue;
+      const requestedAtMs = clock.nowMs();
+      const results = await queue.claimMembers(partition, ids, leaseMs);
+      const claims = results.flatMap((result) => (result.kind === 'claimed' ? result.claim : []));
+      await this.begin(claims, requestedAtMs);
+    }
+  }
+
+  /** Starts the work on entries whose leases were requested at `requestedAtMs`, unless the runner has been stopped. */
+  private async begin(claims: readonly Claim[], requestedAtMs: number): Promise<void> {
+    const { clock, leaseMs } = this.options;
+    if (this.isStopped) await this.release(claims);
+    else this.handOut(await this.lease(claims, requestedAtMs));
+    // After a slow response the leases may end before the next renewal.
+    if (claims.length > 0 && clock.nowMs() - requestedAtMs > leaseMs / 3) void this.active.renew();
   }
 
   /** Corrects due times that were set while the clock was ahead. */

@@ -219,6 +219,11 @@ export class RedisDueQueue implements DueQueue {
     return redis.commands.zrange(keys.due(queue, partition), 0, '-1');
   }
 
+  async dueMembers(partition: string): Promise<readonly string[]> {
+    const { keys, queue, redis } = this.options;
+    return redis.commands.zrangebyscore(keys.due(queue, partition), '-inf', this.now());
+  }
+
   async size(partitions: readonly string[]): Promise<number> {
     const { keys, queue, redis } = this.options;
     const sizes = await Promise.all(partitions.map((partition) => redis.commands.zcard(keys.due(queue, partition))));

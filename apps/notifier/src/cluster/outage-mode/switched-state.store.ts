@@ -106,6 +106,7 @@ function switchedQueue(state: StateSwitch, name: 'flushQueue' | 'deliveryQueue')
     'removePartition',
     'dueTimes',
     'members',
+    'dueMembers',
     'size',
   ]);
   return {
@@ -115,6 +116,7 @@ function switchedQueue(state: StateSwitch, name: 'flushQueue' | 'deliveryQueue')
       // Without a due time, the runner would not ask again until the next full second.
       return { claims: [], nextDueMs: state.getClaimPauseEndMs() };
     },
+    dueMembers: async (partition) => (state.mayClaim() ? queue.dueMembers(partition) : []),
     bringForward: async (...args) => (state.mayClaim() ? queue.bringForward(...args) : 0),
     onArmed: switchedEvents<[string, number]>(state, (ports, to) => ports[name].onArmed(to)).listen,
   };
