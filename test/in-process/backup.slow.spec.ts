@@ -17,6 +17,7 @@ import { Started } from '../support/started';
 import { TempDirectory } from '../support/temp-directory';
 import { waitFor } from '../support/wait-for';
 import { gist, WebhookSink } from '../support/webhook-sink';
+import { FakePagerduty } from './support/fake-pagerduty';
 import { InProcessNotifier } from './support/in-process-notifier';
 import { MovableClock } from './support/movable-clock';
 
@@ -453,5 +454,56 @@ receivers: [{ name: alice, ntfy_configs: [{ api_url: "${phone.origin()}", topic:
     await redis.process?.kill();
     const request = () => fetch(`${source.notifier.url}/-/snapshot`, { method: 'POST' }).then((reply) => reply.text());
     await expect.poll(request).toContain('Redis is unavailable');
+  });
+});
+
+describe.each(STORES)('an old backup from %s', (store) => {
+  const startOn = async (config: string) =>
+    Installation.start(config, store === 'Redis' ? await started.add(startRedis()) : null);
+
+  it('pages no one for its alerts until they are sent again', async () => {
+    const sink = await started.add(WebhookSink.start());
+    const file = (await started.add(new TempDirectory())).file('backup');
+    const first = await startOn(webhookConfig(sink.url));
+    const times = { startsAtMs: Date.now(), endsAtMs: Date.now() + 4 * MINUTE_MS };
+    await postAlerts(first.notifier.url, [{ ...anAlert({ alertname: 'Old' }, times), generatorURL: 'http://rules' }]);
+    await waitFor('the first page', () => sink.accepted.length === 1);
+    await first.backUp(file);
+    await first.restore(file, 7 * 24 * HOUR_MS);
+    await first.fire('Fresh');
+    await waitFor('the fresh alert', () => sink.accepted.length > 1);
+    await first.fire('Old');
+    await waitFor('the confirmed alert', () => sink.accepted.length > 2);
+    expect(sink.accepted.map((arrival) => gist(arrival))).toEqual(['firing Old', 'firing Fresh', 'firing Old']);
+  });
+
+  it('reopens an incident that was left acknowledged, and starts a new conversation elsewhere', async () => {
+    const sink = await started.add(WebhookSink.start());
+    const pagerduty = await started.add(FakePagerduty.start());
+    const file = (await started.add(new TempDirectory())).file('backup');
+    const withPager = `pagerduty_configs: [{ url: "${pagerduty.url}", routing_key: pager }], webhook_configs`;
+    const first = await startOn(webhookConfig(sink.url).replace('webhook_configs', withPager));
+    const alert = await first.fire('Disk');
+    await waitFor('the incident', () => pagerduty.events === 1);
+    await first.acknowledge('Disk');
+    await waitFor('the acknowledgement', () => pagerduty.events === 2);
+    await first.silence('Disk');
+    await postAlerts(first.notifier.url, toResolved([alert], Date.now()));
+    await waitFor('the group to end', async () => {
+      const metrics = await (await fetch(`${first.notifier.url}/metrics`)).text();
+      return metrics.includes('dispatcher_aggregation_groups 0');
+    });
+    const [silence] = await first.request<Silence[]>('GET', '/api/v2/silences');
+    await first.request('DELETE', `/api/v2/silence/${silence!.id}`);
+    await first.notifier.halt();
+    await first.resume();
+    await first.backUp(file);
+    await first.restore(file, 20 * 24 * HOUR_MS);
+
+    const before = sink.accepted.length;
+    await first.fire('Disk');
+    await waitFor('the pages', () => pagerduty.changes.length === 3 && sink.accepted.length > before);
+    expect(pagerduty.changes).toEqual(['opened pager', 'resolved pager', 'opened pager']);
+    expect(JSON.stringify(sink.accepted.at(-1))).toContain('first notification');
   });
 });

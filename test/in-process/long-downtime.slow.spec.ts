@@ -1,4 +1,6 @@
+import type { FiringGroups } from '@tocsin/api/acknowledgements';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '@tocsin/common/time/units';
+import { fingerprint } from '@tocsin/labels/fingerprint';
 import { afterEach, describe, expect, it } from 'vitest';
 import { Started } from '../support/started';
 import { TempDirectory } from '../support/temp-directory';
@@ -29,15 +31,19 @@ async function restartAfter(notifier: ClockedNotifier, downtimeMs: number): Prom
 }
 
 /**
- * Starts a notifier with one group, in which `old` is escalating and `silenced` is silenced, and restarts it after
+ * Starts a notifier with one group, in which `names` are escalating and `silenced` is silenced, and restarts it after
  * `downtimeMs`. `pass` moves the time, and returns the new notifications.
  */
-async function startAfterDowntime(downtimeMs: number, fields: object = {}) {
+async function startAfterDowntime(
+  downtimeMs: number,
+  fields: object = {},
+  { names = ['old'], acknowledged = '', after = '30m' } = {},
+) {
   const directory = await started.add(new TempDirectory());
   const pagerduty = await started.add(FakePagerduty.start());
   const writeFiles = (url: string): string => {
     const people = { alice: { contacts: [{ webhook: `${url}alice` }] } };
-    const steps = [{ notify: [{ person: 'alice' }] }, { after: '30m', notify: [{ receiver: 'pager' }] }];
+    const steps = [{ notify: [{ person: 'alice' }] }, { after, notify: [{ receiver: 'pager' }] }];
     directory.write('oncall.yml', JSON.stringify({ people, escalation_policies: { team: { steps } } }));
     return JSON.stringify({
       route: { receiver: 'team' },
@@ -58,8 +64,14 @@ async function startAfterDowntime(downtimeMs: number, fields: object = {}) {
     return added;
   };
   await notifier.silence({ alertname: 'silenced' }, 30 * MINUTE_MS);
-  await send(notifier, ['old', 'silenced'], fields);
-  expect(await pass(MINUTE_MS)).toEqual(['alice firing old', 'team firing old']);
+  await send(notifier, [...names, 'silenced'], fields);
+  expect(await pass(MINUTE_MS)).toEqual(['alice', 'team'].map((who) => `${who} firing ${names.join(', ')}`));
+  if (acknowledged !== '') {
+    const { groups } = (await notifier.request('GET', '/api/tocsin/v1/groups')) as FiringGroups;
+    const body = { by: 'alice', alerts: [fingerprint({ alertname: acknowledged })] };
+    await notifier.request('POST', `/api/tocsin/v1/groups/${groups[0]!.id}/acknowledgement`, body);
+    await pass(5_000);
+  }
   await restartAfter(notifier, downtimeMs);
   return { run, notifier, pagerduty, pass };
 }
@@ -95,6 +107,35 @@ describe('an alert whose end passed during a downtime of over an hour', () => {
     const { notifier, pass } = await startAfterDowntime(2 * HOUR_MS);
     await send(notifier, ['fresh'], { startsAt: new Date(notifier.clock.nowMs()) });
     expect(await pass(5_000)).toEqual(['alice firing fresh', 'team firing fresh']);
+  });
+
+  it('does not count as new if another alert of its group is confirmed first', async () => {
+    const { notifier, pass } = await startAfterDowntime(2 * HOUR_MS, {}, { names: ['a', 'b'], after: '3h' });
+    await send(notifier, ['a']);
+    expect(await pass(30_000)).toEqual([]);
+    await send(notifier, ['a', 'b'], { endsAt: new Date(NOON_MS + DAY_MS) });
+    expect(await pass(6 * MINUTE_MS)).toEqual([]);
+  });
+
+  it('is reported as resolved to those who were paged for it, even after a fresh alert', async () => {
+    const { notifier, pass } = await startAfterDowntime(2 * HOUR_MS);
+    await send(notifier, ['fresh'], { endsAt: new Date(NOON_MS + DAY_MS) });
+    await pass(30_000);
+    await send(notifier, ['old'], { endsAt: new Date(notifier.clock.nowMs()) });
+    expect(await pass(6 * MINUTE_MS)).toContain('alice firing fresh; resolved old');
+  });
+
+  it('keeps its escalation if an acknowledged alert of its group is confirmed first', async () => {
+    const { notifier, pagerduty, pass } = await startAfterDowntime(
+      2 * HOUR_MS,
+      {},
+      { names: ['a', 'b'], acknowledged: 'a' },
+    );
+    await send(notifier, ['a']);
+    await pass(30_000);
+    await send(notifier, ['b']);
+    await pass(5_000);
+    expect(pagerduty.changes).toEqual(['opened pager']);
   });
 
   it('inhibits again once it is confirmed', async () => {

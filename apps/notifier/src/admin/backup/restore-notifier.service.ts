@@ -89,7 +89,10 @@ async function writeRecords(
   const results = await records.write(writes);
   if (results.includes('conflict')) throw new Error('another process is writing notification records');
   await records.expire(
-    entries.flatMap(({ groupId, expiresAtMs }) => (expiresAtMs === null ? [] : [{ groupId, expiresAtMs }])),
+    entries.flatMap(({ groupId, record, expiresAtMs }) => {
+      const outlastsRetention = record.lastNotified?.acknowledged !== undefined;
+      return expiresAtMs === null ? [] : [{ groupId, expiresAtMs, outlastsRetention }];
+    }),
   );
 }
 

@@ -101,10 +101,12 @@ export class RedisNotificationFollower {
   }
 
   private async loadAll(): Promise<void> {
-    const { records, groups, replica, clock } = this.options;
+    const { redis, keys, records, groups, replica, clock } = this.options;
     const { ids, has, recordsKeptMs } = groups();
     replica.prune(has, clock.nowMs() - recordsKeptMs);
-    for (const batch of chunk([...ids()], MAX_GROUPS)) {
+    // Backups and outage mode need these empty groups too, because their next alert must reopen an incident (ADR 72).
+    const acknowledgedIds = await redis.zrangebyscore(keys.acknowledgedGroups(), clock.nowMs(), '+inf');
+    for (const batch of chunk([...ids(), ...acknowledgedIds], MAX_GROUPS)) {
       if (this.stream.isStopped) return;
       await records.load(batch);
     }

@@ -375,10 +375,10 @@ function toDeliveredNotification(
   const isNewIncident = reason === 'first notification' && !isAssumed(previous);
   const withoutData = updateNoDataAlerts(alerts, isNewIncident ? null : previous);
   const { firing, resolved } = splitFingerprints(delivered);
-  const awaited = delivered.withheld?.awaited;
+  const { awaited, unconfirmed } = delivered.withheld ?? {};
   const notification = {
     ...common,
-    firing: awaited === undefined ? firing : [...firing, ...awaited],
+    firing: firing.concat(awaited ?? [], unconfirmed ?? []),
     resolved,
     ...(awaited && { awaited, hashing: 'xxhash' as const }),
     ...(hasEntries(withoutData) && { withoutData }),

@@ -1,7 +1,14 @@
 import type { StoredAlert } from '../../storage/alerts/alert-store';
 import { type NotificationRecord, listOpenFingerprints } from '../../storage/notifications/notification-record';
-import { amendRecord, type NotificationDraft, type FlushState, forEachDraft, toNotifiedAlert } from './flush';
-import { filterOpenAlerts } from './notify-of-changes';
+import {
+  amendRecord,
+  type NotificationDraft,
+  type FlushContext,
+  type FlushState,
+  forEachDraft,
+  toNotifiedAlert,
+} from './flush';
+import { filterAddedAlerts, filterOpenAlerts } from './notify-of-changes';
 
 /**
  * The flush step that leaves out suppressed alerts. If all alerts are suppressed, the integration is not notified.
@@ -16,6 +23,7 @@ function selectAlertsForReceiver(draft: NotificationDraft, { context, members }:
   const { firing, resolved, suppressedFiring, suppressedResolved, notified } = members;
   const alerts = () => context.members.filter(({ fingerprint }) => !suppressed.has(fingerprint)).map(notified);
   const audible = { ...draft, suppressed: members, firing, resolved, alerts };
+  // A group with only unconfirmed alerts must count as muted, or it would be sent as resolved without any alerts.
   if (suppressed.size === 0 && context.unconfirmed.length === 0) return audible;
   // As in Alertmanager, a notification without firing alerts closes the whole group for the receiver. Only otherwise
   // does the receiver still consider the suppressed alerts to be firing.
@@ -62,6 +70,20 @@ function selectAlertsForPerson(draft: NotificationDraft, flush: FlushState): Not
 }
 
 /**
+ * The flush step that keeps unconfirmed alerts in the notification log. A delivery replaces the list of notified alerts,
+ * so they would otherwise page as new once they are confirmed, and no one would hear of their end.
+ */
+export const keepUnconfirmedAlerts = forEachDraft((draft, { context }) => {
+  const { record, firing, withheld } = draft;
+  const open = filterOpenAlerts(record.lastNotified, context.unconfirmed);
+  // A notification without firing alerts closes the group for the receiver, so the alerts must then count as new.
+  if (open.length === 0 || firing.length === 0) return draft;
+  const added = new Set(filterAddedAlerts(record.lastNotified, open));
+  const unconfirmed = open.filter((alert) => !added.has(alert)).map(({ fingerprint }) => fingerprint);
+  return { ...draft, withheld: { ended: [], ...withheld, firing: true, unconfirmed } };
+});
+
+/**
  * Returns a contact method's record without the alerts that resolved while suppressed, or that a route edit has moved to
  * another group. Returns `record` itself if there are none.
  *
@@ -71,11 +93,11 @@ function selectAlertsForPerson(draft: NotificationDraft, flush: FlushState): Not
 export function dropUntrackedAlerts(
   record: NotificationRecord,
   { integration, suppressed }: NotificationDraft,
-  members: readonly StoredAlert[],
+  { members, unconfirmed }: FlushContext,
 ): NotificationRecord {
   const { lastNotified } = record;
   if (integration.isOwn || lastNotified === null) return record;
-  const tracked = new Set(members.map(({ fingerprint }) => fingerprint));
+  const tracked = new Set(members.concat(unconfirmed).map(({ fingerprint }) => fingerprint));
   for (const { fingerprint } of suppressed.suppressedResolved) tracked.delete(fingerprint);
   const firing = lastNotified.firing.filter((fingerprint) => tracked.has(fingerprint));
   if (firing.length === lastNotified.firing.length) return record;

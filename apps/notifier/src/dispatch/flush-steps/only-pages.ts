@@ -23,7 +23,8 @@ export const dropUpdates = forEachDraft((draft, flush) => {
 function forgetResolved(draft: NotificationDraft, { context, members }: FlushState): NotificationDraft {
   const { lastNotified } = draft.record;
   if (lastNotified === null || context.isEarly) return draft;
-  const current = new Set([...members.firing, ...members.suppressedFiring].map(({ fingerprint }) => fingerprint));
+  const remaining = [...members.firing, ...members.suppressedFiring, ...context.unconfirmed];
+  const current = new Set(remaining.map(({ fingerprint }) => fingerprint));
   const before = listOpenFingerprints(lastNotified);
   const resolved = before.filter((fingerprint) => !current.has(fingerprint));
   if (resolved.length === 0) return draft;

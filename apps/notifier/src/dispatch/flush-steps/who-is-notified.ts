@@ -34,8 +34,8 @@ import {
   type FlushStep,
 } from './flush';
 import { keepAwaitedAlerts } from './hold-after-import';
-import { assumeIncidentStopsPaging } from './incident-state';
-import { dropUntrackedAlerts, leaveOutSuppressed } from './leave-out-suppressed';
+import { assumeIncidentStopsPaging, forgetExpiredConversation } from './incident-state';
+import { dropUntrackedAlerts, keepUnconfirmedAlerts, leaveOutSuppressed } from './leave-out-suppressed';
 import { notifyOfAcknowledgements } from './notify-of-acknowledgements';
 import { notifyOfChanges, repeatNotification } from './notify-of-changes';
 import { dropUpdates } from './only-pages';
@@ -45,6 +45,7 @@ import { dropUpdates } from './only-pages';
  * escalation policy, and phones, only the steps that Alertmanager also has are run.
  */
 const STEPS: readonly { readonly step: FlushStep; readonly isNeeded?: (context: FlushContext) => boolean }[] = [
+  { step: forgetExpiredConversation, isNeeded: ({ records }) => hasAcknowledged(records) },
   { step: leaveOutSuppressed },
   { step: closeMuted, isNeeded: ({ integrations }) => integrations.some(({ onMuted }) => onMuted === 'close') },
   { step: notifyOfChanges },
@@ -61,6 +62,7 @@ const STEPS: readonly { readonly step: FlushStep; readonly isNeeded?: (context: 
   { step: dropUpdates, isNeeded: ({ integrations }) => integrations.some(({ takesOnlyPages }) => takesOnlyPages) },
   { step: closeResolvedGroup, isNeeded: ({ onCall }) => onCall.hasPolicy },
   { step: keepAwaitedAlerts, isNeeded: ({ awaitedByIntegration }) => awaitedByIntegration !== undefined },
+  { step: keepUnconfirmedAlerts, isNeeded: ({ unconfirmed }) => unconfirmed.length > 0 },
 ];
 
 function decideDrafts(flush: FlushState): FlushState {
@@ -171,7 +173,7 @@ function applyDraft(
   const hadPending = record.pending !== null;
   const base = withoutPending(record, integration, context);
   if (verdict === 'none' || verdict === 'muted') {
-    return dropUntrackedAlerts(hadPending ? { ...base, isCancelled: true } : record, draft, context.members);
+    return dropUntrackedAlerts(hadPending ? { ...base, isCancelled: true } : record, draft, context);
   }
   const sequence = getNextSequence(record, nowMs);
   if (firing.length === 0 && !sendResolved && !integration.isRinging?.(record.lastNotified)) {
@@ -211,7 +213,7 @@ function applyDraft(
     group,
   };
   const next = { ...base, sequence, pending: toStored(pending), isCancelled: false };
-  return assumeIncidentStopsPaging(integration.kind, next);
+  return assumeIncidentStopsPaging(integration.kind, next, next.pending);
 }
 
 function decideKind({ page, acknowledgement, integration: { isOwn } }: NotificationDraft): PendingKind<NotifiedAlert> {

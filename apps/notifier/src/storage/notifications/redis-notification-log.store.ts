@@ -22,6 +22,7 @@ import {
 } from './notification-log';
 import { createUnreadableRecord } from './notification-record';
 import { decodeRecord, encodeRecord, salvageRecord } from './record-codec';
+import { LEFT_OPEN_MS } from './record-expiry';
 import { listRowChanges, type RecordRow, toGroupRecords, toGroupRows } from './record-rows';
 
 const loadRecords = createLuaCommand('loadRecords-N', loadRecordsLua);
@@ -101,6 +102,11 @@ export class RedisNotificationLog implements NotificationLog, FailedNotification
     for (const { groupId, expiresAtMs, outlastsRetention } of groups) {
       const keptMs = Math.min(expiresAtMs - nowMs, outlastsRetention ? Infinity : retentionMs);
       pipeline.pexpire(keys.notificationRecords(groupId), Math.max(1, keptMs));
+      if (outlastsRetention) pipeline.zadd(keys.acknowledgedGroups(), expiresAtMs, groupId);
+    }
+    if (groups.some(({ outlastsRetention }) => outlastsRetention)) {
+      pipeline.zremrangebyscore(keys.acknowledgedGroups(), '-inf', nowMs);
+      pipeline.pexpire(keys.acknowledgedGroups(), LEFT_OPEN_MS);
     }
     const replies = await pipeline.exec();
     for (const [error] of replies ?? []) if (error) throw error;
