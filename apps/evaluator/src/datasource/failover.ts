@@ -19,9 +19,14 @@ export function chooseNextServer(result: HttpResult, apiStatus: 'success' | Prom
     if (result.truncated) return 'none';
     if (apiStatus === null) return 'another';
     if (apiStatus === 'success' || QUERY_ERRORS.has(apiStatus.errorType)) return 'none';
-    return result.status >= 500 || result.status === 429 ? 'another' : 'none';
+    return isTemporaryFailure(result.status) ? 'another' : 'none';
   }
   return result.code === 'network' || result.code === 'timeout' || result.code === 'tls' ? 'another' : 'none';
+}
+
+/** Returns whether a status points to a problem with the server. 501 doesn't, because Azure rejects queries with it. */
+export function isTemporaryFailure(status: number): boolean {
+  return status === 429 || (status >= 500 && status !== 501);
 }
 
 /** How long a datasource server is tried last after it has failed. */

@@ -20,7 +20,11 @@ export function withPartialResponseStrategy(extras: QueryExtras, strategy: strin
   return { ...extras, params: [...extras.params, [PARAMETER, value]] };
 }
 
-/** Returns whether queries with these extras fail while a store of Thanos is unavailable. */
-export function abortsOnPartialResponse({ params }: QueryExtras): boolean {
-  return params.some(([name, value]) => name === PARAMETER && value === 'false');
+/**
+ * Returns whether queries with these extras fail while a store of Thanos or VictoriaMetrics is unavailable. The extras
+ * override `urlParams`, the parameters of the datasource's URL.
+ */
+export function abortsOnPartialResponse({ params }: QueryExtras, urlParams: QueryExtras['params'] = []): boolean {
+  const values = new Map([...urlParams, ...params]);
+  return values.get(PARAMETER) === 'false' || ['1', 'true'].includes(values.get('deny_partial_response') ?? '');
 }

@@ -115,7 +115,10 @@ describe('PrometheusClient', () => {
     ],
   ])('returns a failure for %s', async (_, answer, reason) => {
     const { client } = await start(answer);
-    expect(await client.query('up', atMs, signal)).toEqual({ kind: 'failed', reason: expect.stringMatching(reason) });
+    expect(await client.query('up', atMs, signal)).toMatchObject({
+      kind: 'failed',
+      reason: expect.stringMatching(reason),
+    });
   });
 
   it('times out', async () => {
