@@ -8,6 +8,7 @@ import { encodeHealth, PublishedHealth } from '../cluster/replica-health';
 import { RULE_VERSIONS } from '../cluster/rule-versions';
 import { DatasourceService } from '../datasource/datasource.service';
 import { METRICS_SINCE } from '../evaluation/scheduling/group-schedule';
+import { LABELING_HASH } from '../sending/labeling';
 import { WebOptions, WebService } from '../web/web.service';
 
 /** Provides this evaluator's name, address, and details, which it publishes to the other evaluators of a cluster. */
@@ -20,9 +21,14 @@ export const thisInstance = factory({
     get details() {
       // A notifier in the same process already reports the errors of that process.
       const errors = notifier === undefined ? (platform.unhandledErrors?.count ?? 0) : 0;
-      const { health, fault, setup, ruleVersions } = published;
+      const { health, fault, setup, ruleVersions, labelingHash } = published;
       const report = encodeMemberReport(platform, lifecycle.startedAtMs, lastReload.status, errors, fault, setup);
-      const details = { ...report, ...encodeHealth(health), [RULE_VERSIONS]: ruleVersions };
+      const details = {
+        ...report,
+        ...encodeHealth(health),
+        [RULE_VERSIONS]: ruleVersions,
+        [LABELING_HASH]: labelingHash,
+      };
       if (connection?.kind !== 'built-in') return details;
       return { ...details, [METRICS_SINCE]: String(connection.metricsStore.completeSinceMs) };
     },

@@ -7,6 +7,7 @@ import type { SeriesSample } from '../recording/series-writer';
 import type { ActiveRules } from '../rules/active-rules';
 import type { MissingDataPolicies, Rule, RuleGroup } from '../rules/rule-group';
 import type { SendContext } from '../sending/alerts-to-send';
+import { getLabeling } from '../sending/labeling';
 import type { RuleAlerts, Verdicts } from '../state/alert-state';
 import type { GroupState, LatestEvaluation } from '../state/group-states.service';
 import type { RestoredAlerts } from '../state/restored-alerts';
@@ -15,6 +16,7 @@ import type { RecordedSeries } from '../state/rule-series';
 import type { KeptAlerts, RuleHealth, RuleProblem } from '../state/rule-state-codec';
 import type { EvaluationOptions } from './evaluation-options';
 import type { Supervision } from './group-evaluator.service';
+import type { LabelingPlan } from './labeling-plan';
 
 /** The context of one evaluation of a rule group, which all its rules share. */
 export interface GroupEvaluation {
@@ -26,6 +28,8 @@ export interface GroupEvaluation {
   readonly unevaluatedMs: number;
   /** See `AlertSender.resendIfSentBeforeMs`. */
   readonly resendIfSentBeforeMs?: number | undefined;
+  /** Undefined in a dry run of a single rule, which uses the active settings. */
+  readonly labeling?: LabelingPlan;
   readonly signal: AbortSignal;
   /** Whether there is anywhere to write recorded series and `ALERTS`. */
   readonly storesSeries: boolean;
@@ -77,17 +81,23 @@ export function getQueryTimeMs({ group, evaluationTimeMs }: GroupEvaluation): nu
 
 /** Collects the times, external labels, and relabeling rules that are needed to send an evaluation's alerts. */
 export function toSendContext(
-  evaluation: Pick<GroupEvaluation, 'group' | 'evaluationTimeMs' | 'previous' | 'resendIfSentBeforeMs'>,
-  { external, relabelConfigs }: ActiveRules,
+  evaluation: Pick<GroupEvaluation, 'group' | 'evaluationTimeMs' | 'previous' | 'resendIfSentBeforeMs' | 'labeling'>,
+  active: ActiveRules,
   { resendDelayMs }: EvaluationOptions,
 ): SendContext {
-  const { evaluationTimeMs, group, previous, resendIfSentBeforeMs } = evaluation;
+  const { evaluationTimeMs, group, previous, resendIfSentBeforeMs, labeling } = evaluation;
+  const { externalLabels, relabelConfigs } = labeling?.current ?? getLabeling(active);
+  const labels = {
+    external: { ...active.external, labels: externalLabels },
+    relabelConfigs,
+    isLabelingChanged: labeling?.isNew || labeling?.endsOutdated,
+  };
   const intervals = {
     intervalMs: group.intervalMs,
     queryOffsetMs: group.queryOffsetMs,
     previousIntervalMs: previous?.summary.intervalMs,
   };
-  return { evaluationTimeMs, ...intervals, resendDelayMs, resendIfSentBeforeMs, external, relabelConfigs };
+  return { evaluationTimeMs, ...intervals, resendDelayMs, resendIfSentBeforeMs, ...labels };
 }
 
 /** A query result after the rule's policies for missing data were applied. */

@@ -1,10 +1,17 @@
 import { unique } from '@tocsin/common/collections';
+import { hasEntries } from '@tocsin/common/records';
 import { excerpt } from '@tocsin/http/client/http-result';
 import type { Rule, RuleGroup } from '../rules/rule-group';
 import type { RuleAlerts } from '../state/alert-state';
-import type { ChangedRules, GroupState } from '../state/group-states.service';
+import type { ChangedRules, GroupState, LatestEvaluation } from '../state/group-states.service';
 import type { RestoredAlerts } from '../state/restored-alerts';
-import { type GroupSummary, type QuietRules, type RuleHealth, wasEvaluated } from '../state/rule-state-codec';
+import {
+  type GroupSummary,
+  type QuietRules,
+  type RuleHealth,
+  type UsedLabeling,
+  wasEvaluated,
+} from '../state/rule-state-codec';
 import type { EvaluatedRule, EvaluatedRules, StatesBefore } from './evaluation';
 import type { RemovedRules } from './removed-rules.service';
 
@@ -22,13 +29,14 @@ interface EvaluationResult {
   /** The write errors by rule ID. Undefined if series aren't stored at all. */
   readonly writeErrors: ReadonlyMap<string, string> | undefined;
   readonly cleanUp: RemovedRules;
+  readonly labelings: readonly UsedLabeling[];
 }
 
 /** Builds the summary that is stored with a group's state: the timing of the evaluation and the health of each rule. */
 export function summarizeEvaluation(
   group: RuleGroup,
   evaluated: EvaluatedRules,
-  { startedAtMs, durationMs, isRestored, writeErrors, cleanUp }: EvaluationResult,
+  { startedAtMs, durationMs, isRestored, writeErrors, cleanUp, labelings }: EvaluationResult,
 ): GroupSummary {
   const rules = collectHealth(evaluated, writeErrors);
   const quiet = quietRules(group, rules, durationMs);
@@ -43,6 +51,8 @@ export function summarizeEvaluation(
     ...(quiet.ids.size > 0 && { quiet }),
     orphans: cleanUp.orphans,
     ...(cleanUp.relabelled.length > 0 && { relabelled: cleanUp.relabelled }),
+    ...(hasEntries(cleanUp.orphanResults) && { orphanResults: cleanUp.orphanResults }),
+    ...(labelings.length > 0 && { labelings }),
     ...(isUnrestored && { isUnrestored }),
   };
 }
@@ -53,6 +63,13 @@ export function summarizeEvaluation(
  */
 export function listNewRules({ rules }: RuleGroup, prev: GroupState | null): readonly Rule[] {
   return prev === null || prev.isCopy ? rules : rules.filter(({ id }) => !wasEvaluated(prev.summary, id));
+}
+
+/** Returns when a group last evaluated a rule, epoch ms, or -Infinity if its state knows nothing of the rule. */
+export function getLastEvaluatedMs(latest: LatestEvaluation | null, ruleId: string): number {
+  if (latest === null) return -Infinity;
+  const { summary, evaluationTimeMs } = latest;
+  return wasEvaluated(summary, ruleId) ? evaluationTimeMs : (summary.orphanResults?.[ruleId]?.atMs ?? -Infinity);
 }
 
 /** Returns the alerts and series of all rules, updated with the results of an evaluation. */
@@ -77,9 +94,10 @@ export function keepUnmatchedRestored(restored: RestoredAlerts, evaluated: Evalu
 }
 
 /** Returns which part of each rule's state must be saved, by rule ID. Unchanged rules are left out. */
-export function listChangedRules(evaluated: EvaluatedRules): ChangedRules {
+export function listChangedRules(evaluated: EvaluatedRules, adoptedIds: Iterable<string>): ChangedRules {
   const changed = new Map<string, 'all' | 'last-sent'>();
   for (const [{ id }, rule] of evaluated) if (rule.changed !== null) changed.set(id, rule.changed);
+  for (const id of adoptedIds) changed.set(id, 'all');
   return changed;
 }
 

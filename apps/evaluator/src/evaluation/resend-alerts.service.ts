@@ -2,10 +2,12 @@ import { Injectable } from '@nestjs/common';
 import { Clock } from '@tocsin/common/time/clock';
 import { IGNORE_FAILURES, PeriodicTask } from '@tocsin/common/time/periodic-task';
 import { ActiveRules } from '../rules/active-rules';
-import { AlertSender, selectAlertsToResend } from '../sending/alerts-to-send';
-import { NO_ALERTS } from '../state/alert-state';
+import { selectAlertsToResend } from '../sending/alerts-to-send';
+import { NO_ALERTS, type RuleAlerts } from '../state/alert-state';
 import { type GroupEvaluation, type StatesBefore, toSendContext } from './evaluation';
 import { EvaluationOptions } from './evaluation-options';
+import type { LabelingPlan } from './labeling-plan';
+import { SendAlertsService } from './send-alerts.service';
 import { markUnconfirmedAlerts } from './unconfirmed-alerts';
 
 /**
@@ -23,28 +25,36 @@ const RESEND_LEAD_MS = 1_000;
 @Injectable()
 export class ResendAlertsService {
   constructor(
-    private readonly sender: AlertSender,
+    private readonly sender: SendAlertsService,
     private readonly active: ActiveRules,
     private readonly options: EvaluationOptions,
     private readonly clock: Clock,
   ) {}
 
   /** Starts resending the alerts in `before`. The caller stops the task when the evaluation ends. */
-  start(evaluation: GroupEvaluation, before: StatesBefore): PeriodicTask {
+  start(evaluation: GroupEvaluation & { readonly labeling: LabelingPlan }, before: StatesBefore): PeriodicTask {
     const { group, evaluationTimeMs, signal } = evaluation;
     const { sender, clock } = this;
     let slotMs = evaluationTimeMs - RESEND_LEAD_MS;
     // Failures can be ignored here: the next round tries again, and the evaluation's result is retried until it is
     // sent.
     const round = async (): Promise<void> => {
-      const context = toSendContext({ group, evaluationTimeMs: clock.nowMs() }, this.active, this.options);
-      const alerts = group.rules.flatMap((rule) => {
+      // Alerts with outdated labels are ended only by the evaluation's result.
+      const resend = {
+        group,
+        evaluationTimeMs: clock.nowMs(),
+        labeling: { ...evaluation.labeling, endsOutdated: false },
+      };
+      const context = toSendContext(resend, this.active, this.options);
+      const alerts = new Map<string, RuleAlerts>();
+      const messages = group.rules.flatMap((rule) => {
         if (rule.kind === 'recording') return [];
         const stored = markUnconfirmedAlerts(rule, before.alerts.get(rule.id) ?? NO_ALERTS, evaluation, this.options);
-        return selectAlertsToResend(rule, stored, context).messages;
+        const selected = selectAlertsToResend(rule, stored, context);
+        alerts.set(rule.id, selected.alerts);
+        return selected.messages;
       });
-      if (alerts.length > 0 && !signal.aborted)
-        await sender.send({ v: 1, ruleGroupId: group.id, slotMs: slotMs++, alerts });
+      if (messages.length > 0 && !signal.aborted) await sender.send(resend, { messages, alerts, slotMs: slotMs++ });
     };
     const resending = new PeriodicTask({ clock, delayMs: () => RESEND_INTERVAL_MS, round, report: IGNORE_FAILURES });
     resending.start();

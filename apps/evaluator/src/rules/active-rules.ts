@@ -9,6 +9,8 @@ export abstract class ActiveRules {
   abstract readonly external: ExternalSettings;
   /** The value of `alerting.alert_relabel_configs`. */
   abstract readonly relabelConfigs: readonly RelabelConfig[];
+  /** The `alert_relabel_configs` of each entry of `alerting.alertmanagers`. Defaults to none. */
+  abstract readonly alertmanagerRelabelConfigs?: readonly (readonly RelabelConfig[])[];
 }
 
 /** No groups, external labels, or relabeling. Dry runs start from this and replace what they have. */

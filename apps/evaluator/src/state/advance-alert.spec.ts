@@ -35,12 +35,12 @@ describe('advanceAlert', () => {
       firing(0, 0, { lastSentMs: 9 }),
     ],
     [
-      'is pending again if a reload raised "for"',
+      'keeps firing if a reload raised "for"',
       firing(0, 0, { lastSentMs: 9 }),
       'seen',
       { forMs: 90 * S },
       60 * S,
-      pending(0),
+      firing(0, 0, { lastSentMs: 9 }),
     ],
     ['keeps firing if the raised "for" is already met', firing(0, 0), 'seen', { forMs: 60 * S }, 60 * S, firing(0, 0)],
     [
@@ -84,12 +84,12 @@ describe('advanceAlert', () => {
       firing(0, 0),
     ],
     [
-      'is pending again if a reload raised "for" during keep_firing_for',
+      'keeps firing if a reload raised "for" during keep_firing_for',
       firing(0, 0, { keepFiringSinceMs: 30 * S }),
       'absent',
       { forMs: 90 * S, keepFiringForMs: 60 * S },
       60 * S,
-      pending(0),
+      firing(0, 0, { keepFiringSinceMs: 30 * S }),
     ],
     ['starts a new alert after a resolved one', resolved(30 * S, 30 * S), 'seen', {}, 60 * S, firing(60 * S, 60 * S)],
     [

@@ -9,9 +9,9 @@ import type { ExternalSettings } from '../rules/rule-template';
  *
  *              seen                  `for` has passed             not seen, `keep_firing_for` passed
  *   inactive ────────▶ pending ────────────────────▶ firing ──────────────────────────────────────▶ resolved
- *      ▲                 │  ▲                           │                                             │   │
- *      │     not seen    │  └── `for` was raised ───────┘                                             │   │
- *      ├─────────────────┘  ▲                                          seen: a new alert              │   │
+ *      ▲                 │  ▲                                                                         │   │
+ *      │     not seen    │  │                                                                         │   │
+ *      ├─────────────────┘  │                                          seen: a new alert              │   │
  *      │                    └─────────────────────────────────────────────────────────────────────────┘   │
  *      └──────────────────────────────────────────────────────────────── kept for 15 minutes ─────────────┘
  *
@@ -62,6 +62,11 @@ export interface NoDataState {
    * in two evaluations before the alert resolves.
    */
   readonly endingTargets: number;
+  /**
+   * Whether a finished check has found a reason to keep the alert: `none` so far, `found`, or found by a `search` over
+   * many metric names, which the datasource may reject next time. Version 0.7.0 stored nothing, which counts as `found`.
+   */
+  readonly evidence?: 'none' | 'found' | 'search' | undefined;
 }
 
 /** The decision about an alert that dropped out of the query result: it has resolved, has no data, or has timed out. */
@@ -139,6 +144,13 @@ export const NO_ALERTS: RuleAlerts = new Map();
 /** Whether the alert is pending or firing. */
 export function isActive({ state }: Pick<TrackedAlert, 'state'>): boolean {
   return state.phase !== 'resolved';
+}
+
+/** Returns the alerts as if they had never been sent, which makes all of them due. */
+export function markAllUnsent(alerts: RuleAlerts): RuleAlerts {
+  const unsent = (alert: TrackedAlert): TrackedAlert =>
+    alert.state.phase === 'pending' ? alert : { ...alert, state: { ...alert.state, lastSentMs: null } };
+  return new Map(Array.from(alerts, ([key, alert]) => [key, unsent(alert)]));
 }
 
 /**

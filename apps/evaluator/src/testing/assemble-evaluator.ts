@@ -11,15 +11,18 @@ import { EvaluationReportService } from '../evaluation/evaluation-report.service
 import type { GroupEvaluator } from '../evaluation/group-evaluator.service';
 import { MissingAlertService } from '../evaluation/missing-data/missing-alert.service';
 import { NO_REMOVED_JOBS, type RemovedJobs } from '../evaluation/missing-data/removed-jobs';
+import { MovedRulesService } from '../evaluation/moved-rules.service';
 import { RemovedRulesService } from '../evaluation/removed-rules.service';
 import { ResendAlertsService } from '../evaluation/resend-alerts.service';
 import { RestoreAlertsService } from '../evaluation/restore-alerts.service';
+import { SendAlertsService } from '../evaluation/send-alerts.service';
 import { SystemDatasource } from '../evaluation/system-alerts/system-datasource.client';
 import { SystemRuleEvaluator } from '../evaluation/system-alerts/system-rule-evaluator.service';
 import type { SeriesDestination } from '../recording/series-writer';
 import type { ActiveRules } from '../rules/active-rules';
 import type { EvaluatorMetrics } from '../rules/metrics/evaluator.metrics';
 import type { AlertSender } from '../sending/alerts-to-send';
+import type { StoredGroupIds } from '../state/evaluation-queue';
 import type { GroupStatesService } from '../state/group-states.service';
 
 /** What a test supplies in place of the modules that `EvaluationModule` imports. */
@@ -33,6 +36,8 @@ export interface EvaluatorSetup {
   readonly metrics: EvaluatorMetrics;
   readonly clock: Clock;
   readonly log: Log;
+  /** Lists the stored groups. Without it, a moved rule finds no alerts. */
+  readonly queue?: StoredGroupIds | undefined;
   readonly scrapePools?: RemovedJobs | undefined;
   readonly instances?: InstanceRegistry | undefined;
   readonly outage?: OutageMode | undefined;
@@ -56,15 +61,17 @@ export function assembleEvaluator(setup: EvaluatorSetup): GroupEvaluator {
     setup.outage ?? NO_OUTAGE,
     clock,
   );
+  const sending = new SendAlertsService(sender, active, instances, setup.outage ?? NO_OUTAGE, options);
   return new EvaluateGroupService(
     states,
     new RestoreAlertsService(datasource, active, restoresFromSeries ? options : DRY_RUN_OPTIONS),
+    new MovedRulesService(setup.queue ?? { members: async () => [] }, states, active, options),
     new EvaluateRuleService(datasource, missingAlerts, active, options, metrics, clock, log),
     new SystemRuleEvaluator(system, active, options, metrics, clock, log),
     destination,
-    new ResendAlertsService(sender, active, options, clock),
-    new RemovedRulesService(states, sender, destination, active, clock),
-    sender,
+    new ResendAlertsService(sending, active, options, clock),
+    new RemovedRulesService(states, sending, destination, active, options, clock),
+    sending,
     new EvaluationReportService(history, metrics, log),
     options,
     clock,

@@ -25,4 +25,8 @@ export class ActiveRulesService implements ActiveRules {
   get relabelConfigs(): readonly RelabelConfig[] {
     return this.active.config.alertRelabelConfigs;
   }
+
+  get alertmanagerRelabelConfigs(): readonly (readonly RelabelConfig[])[] {
+    return this.active.config.alertmanagers.map(({ alertRelabelConfigs }) => alertRelabelConfigs);
+  }
 }

@@ -15,8 +15,10 @@ import { encodeRuleVersions, RULE_VERSIONS, RuleDifferences } from '../../cluste
 import { ConfigOptions } from '../../config/config.loader';
 import { ActiveFiles } from '../../config/evaluator-files.loader';
 import { ClusterRules } from '../../rules/kubernetes/cluster-rules.service';
+import { ActiveRules } from '../../rules/active-rules';
 import type { RuleGroup } from '../../rules/rule-group';
 import { CombinedAlertSender } from '../../sending/combined-alert.sender';
+import { getLabeling, hashLabeling } from '../../sending/labeling';
 import { SendingOptions } from '../../sending/own-notifiers.client';
 import { checkResources, checkRuleVersions } from './evaluator-setup';
 import { RuleInputsService } from './rule-inputs.service';
@@ -36,6 +38,7 @@ export class EvaluatorSetupService {
     private readonly options: ConfigOptions,
     private readonly sendingOptions: SendingOptions,
     private readonly active: ActiveFiles,
+    private readonly rules: ActiveRules,
     private readonly clusterRules: ClusterRules,
     private readonly inputs: RuleInputsService,
     private readonly sender: CombinedAlertSender,
@@ -62,6 +65,7 @@ export class EvaluatorSetupService {
   /** Checks the setup again. Takes at most a second. */
   async update(): Promise<void> {
     const { groups, config, files, resources } = this.active;
+    this.published.labelingHash = hashLabeling(getLabeling(this.rules));
     const [inputProblems] = await Promise.all([this.inputs.check(groups, files.rulePatterns), this.compareRules()]);
     const lossy = config.warnings.filter(({ losesAlerts }) => losesAlerts);
     const setupProblems = [

@@ -1,7 +1,7 @@
 import { getCoveredUntilMs } from '../../evaluation/group-summary';
 import { RESOLVED_RETENTION_MS } from '../../state/advance-alert';
 import { skipEvaluationGap } from '../../state/advance-rule';
-import { NO_ALERTS, type RuleAlerts, type TrackedAlert } from '../../state/alert-state';
+import { markAllUnsent, NO_ALERTS, type RuleAlerts, type TrackedAlert } from '../../state/alert-state';
 import type { GroupState } from '../../state/group-states.service';
 
 /** What `mergeStates` needs to know about a Redis outage. */
@@ -67,12 +67,7 @@ export function mergeStates(own: GroupState, stored: GroupState | null, context:
  * the notifiers may have missed them during the outage.
  */
 function withAlerts(state: GroupState, alerts: ReadonlyMap<string, RuleAlerts>): GroupState {
-  const unsent = (alert: TrackedAlert): TrackedAlert =>
-    alert.state.phase === 'pending' ? alert : { ...alert, state: { ...alert.state, lastSentMs: null } };
-  const rules = Array.from(
-    alerts,
-    ([id, all]) => [id, new Map(Array.from(all, ([key, one]) => [key, unsent(one)]))] as const,
-  );
+  const rules = Array.from(alerts, ([id, all]) => [id, markAllUnsent(all)] as const);
   return { ...state, evaluationTimeMs: state.evaluationTimeMs + 1, alerts: new Map(rules) };
 }
 

@@ -5,7 +5,7 @@ import { MemoryStore } from '@tocsin/state/disk/disk-table';
 import { DiskDueQueue } from '@tocsin/state/due-queue/disk-due-queue';
 import { LEASE_MS } from '@tocsin/state/due-queue/due-queue';
 import { getLatestEvaluationTime, getSchedule } from '../../evaluation/scheduling/group-schedule';
-import type { EvaluationQueue } from '../../evaluation/scheduling/group-scheduler.service';
+import type { EvaluationQueue } from '../../state/evaluation-queue';
 import type { RuleGroupsService } from '../../evaluation/system-alerts/rule-groups.service';
 import { DiskRuleStateStore } from '../../state/disk-rule-state.store';
 import { EVALUATION_PARTITION } from '../../state/evaluation-queue-names';

@@ -19,9 +19,11 @@ import { EvaluationReportService } from '../../evaluation/evaluation-report.serv
 import type { GroupEvaluator } from '../../evaluation/group-evaluator.service';
 import { MissingAlertService } from '../../evaluation/missing-data/missing-alert.service';
 import { NO_REMOVED_JOBS } from '../../evaluation/missing-data/removed-jobs';
+import { MovedRulesService } from '../../evaluation/moved-rules.service';
 import { RemovedRulesService } from '../../evaluation/removed-rules.service';
 import { ResendAlertsService } from '../../evaluation/resend-alerts.service';
 import { RestoreAlertsService } from '../../evaluation/restore-alerts.service';
+import { SendAlertsService } from '../../evaluation/send-alerts.service';
 import { SystemDatasource } from '../../evaluation/system-alerts/system-datasource.client';
 import { SystemRuleEvaluator } from '../../evaluation/system-alerts/system-rule-evaluator.service';
 import { createSystemGroup } from '../../evaluation/system-alerts/system-rules';
@@ -160,15 +162,17 @@ class RuleTestRunner {
     const metrics = new EvaluatorMetrics();
     const missingAlerts = new MissingAlertService(datasource, NO_REMOVED_JOBS, active, options, clock);
     const system = new SystemDatasource(active, states, datasource, NO_REMOVED_JOBS, instances, NO_OUTAGE, clock);
+    const sending = new SendAlertsService(sender, active, instances, NO_OUTAGE, options);
     return new EvaluateGroupService(
       states,
       new RestoreAlertsService(datasource, active, options),
+      new MovedRulesService({ members: async () => [] }, states, active, options),
       new EvaluateRuleService(datasource, missingAlerts, active, options, metrics, clock, nullLog),
       new SystemRuleEvaluator(system, active, options, metrics, clock, nullLog),
       destination,
-      new ResendAlertsService(sender, active, options, clock),
-      new RemovedRulesService(states, sender, destination, active, clock),
-      sender,
+      new ResendAlertsService(sending, active, options, clock),
+      new RemovedRulesService(states, sending, destination, active, options, clock),
+      sending,
       new EvaluationReportService(new EvaluationHistory(), metrics, nullLog),
       options,
       clock,

@@ -2,11 +2,15 @@ import { getOrAdd } from '@tocsin/common/collections';
 import { hasEntries } from '@tocsin/common/records';
 import { type Labels, toValuesKey } from '@tocsin/labels/label-set';
 import type { ScrapeFailure } from '@tocsin/promql-engine/metrics-store';
-import type { Datasource, QueryExtras, Sample } from '../../datasource/datasource';
+import { type Datasource, NO_EXTRAS, type QueryExtras, type Sample } from '../../datasource/datasource';
+import type { RejectedSearches } from './rejected-searches';
 import type { RemovedJobs } from './removed-jobs';
 
 /** Thrown when a query of a missing-data check fails, or the built-in metrics store is still starting. */
 export class CheckQueryError extends Error {}
+
+/** Thrown when the datasource is available, but a query asks too much of it. */
+class RejectedQueryError extends CheckQueryError {}
 
 /** The datasource that checks of missing data query, and what is known about its removed jobs. */
 export interface CheckSources {
@@ -14,6 +18,8 @@ export interface CheckSources {
   /** Sends the queries. Defaults to `datasource.query`. */
   readonly query?: Datasource['query'];
   readonly scrapePools: RemovedJobs;
+  /** Without this, a rejected search is sent again in the next evaluation. */
+  readonly rejectedSearches?: RejectedSearches;
 }
 
 /**
@@ -23,18 +29,20 @@ export class CheckQueries {
   readonly datasource: Datasource;
   readonly scrapePools: RemovedJobs;
   private readonly send: Datasource['query'];
+  private readonly rejectedSearches: RejectedSearches | undefined;
   private readonly resultsByQuery = new Map<string, Promise<SeriesByLabels>>();
   private failures: Promise<readonly ScrapeFailure[]> | undefined;
 
   constructor(
-    { datasource, query, scrapePools }: CheckSources,
+    { datasource, query, scrapePools, rejectedSearches }: CheckSources,
     /** The time of the rules' queries, epoch ms. */
     readonly atMs: number,
     private readonly signal: AbortSignal,
-    private readonly extras?: QueryExtras,
+    readonly extras: QueryExtras = NO_EXTRAS,
   ) {
     this.datasource = datasource;
     this.scrapePools = scrapePools;
+    this.rejectedSearches = rejectedSearches;
     this.send = query ?? datasource.query.bind(datasource);
   }
 
@@ -58,6 +66,25 @@ export class CheckQueries {
     }
   }
 
+  /**
+   * Runs a query whose `selector` matches many metric names. Returns null if the datasource rejects it, or has rejected
+   * the selector in the last ten minutes. Azure and Google accept only exact names, and other servers limit the series
+   * of a query. Rejects with `CheckQueryError` after any other failure.
+   */
+  async search(selector: string, expression: string): Promise<SeriesByLabels | null> {
+    // A limit may apply to only one job or tenant, so a rejection says nothing about the others.
+    const { params, headers } = this.extras;
+    const key = JSON.stringify([selector, params, headers.map(([name, value]) => [name, value.reveal()])]);
+    if (this.rejectedSearches?.has(key)) return null;
+    try {
+      return await this.ask(expression);
+    } catch (error) {
+      if (!(error instanceof RejectedQueryError)) throw error;
+      this.rejectedSearches?.add(key);
+      return null;
+    }
+  }
+
   /** Returns false for a server that offers Prometheus's API but has another query language or canned responses. */
   async evaluatesPromql(): Promise<boolean> {
     const { samples } = await this.ask('vector(1)');
@@ -70,7 +97,10 @@ export class CheckQueries {
 
   private async query(expression: string, atMs: number): Promise<SeriesByLabels> {
     const result = await this.send(expression, atMs, this.signal, this.extras);
-    if (result.kind === 'failed') throw new CheckQueryError(result.reason);
+    if (result.kind === 'failed') {
+      const { reason, isRejected, isTooLarge } = result;
+      throw isRejected || isTooLarge ? new RejectedQueryError(reason) : new CheckQueryError(reason);
+    }
     if (!result.isComplete) throw new CheckQueryError('the datasource returned partial data');
     return new SeriesByLabels(result.samples);
   }

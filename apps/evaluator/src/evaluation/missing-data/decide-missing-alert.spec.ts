@@ -4,7 +4,8 @@ import {
   decideMissingAlert,
   type Evidence,
   hasEnded,
-  holdUntilChecked,
+  decideUnchecked,
+  NO_EVIDENCE,
   type MissingAlert,
   type SilentTarget,
 } from './decide-missing-alert';
@@ -16,7 +17,6 @@ const GRACE_MS = 60 * MINUTE_MS;
 const toTimeMs = (minute: number): number => Date.UTC(2026, 0, 1, 3) + minute * MINUTE_MS;
 
 const NO_DATA: NoDataState = { seenMs: toTimeMs(-1), sinceMs: toTimeMs(0), backSinceMs: null, endingTargets: 0 };
-const HEALTHY: Evidence = { silent: [], endsAnyway: false, isLost: false, reappearsWhenRecomputed: false, gap: null };
 
 const aTarget = (why: SilentTarget['why']): SilentTarget => ({
   why,
@@ -35,7 +35,7 @@ interface Situation extends Partial<Evidence> {
 function decide(minute: number, { alert, isRuleChanged = false, ...evidence }: Situation, noData = NO_DATA): Verdict {
   return decideMissingAlert(
     { labels: { job: 'node' }, noData, isPending: false, hasPendingReplica: false, ...alert },
-    { ...HEALTHY, ...evidence },
+    { ...NO_EVIDENCE, ...evidence },
     {
       atMs: toTimeMs(minute),
       graceMs: GRACE_MS,
@@ -43,6 +43,7 @@ function decide(minute: number, { alert, isRuleChanged = false, ...evidence }: S
       compared: null,
       annotations: {},
       isRuleChanged,
+      isPartial: false,
     },
   );
 }
@@ -138,8 +139,12 @@ describe('hasEnded', () => {
   });
 });
 
-describe('holdUntilChecked', () => {
-  const at = (minute: number) => ({ atMs: toTimeMs(minute), graceMs: GRACE_MS });
+describe('a running check, after an earlier one has found evidence,', () => {
+  const decideAt = (minute: number, last: Verdict | undefined) =>
+    decideUnchecked(
+      { noData: NO_DATA, isPending: false, failure: undefined, last },
+      { atMs: toTimeMs(minute), graceMs: GRACE_MS, requiresCheck: false },
+    );
   const held = (text: string | null): Verdict => ({ kind: 'no-data', noData: NO_DATA, text });
 
   it.each<[string, number, Verdict | undefined, string | null]>([
@@ -153,11 +158,11 @@ describe('holdUntilChecked', () => {
       null,
     ],
   ])('keeps an alert active %s', (_, minute, last, text) => {
-    expect(holdUntilChecked(NO_DATA, last, at(minute))).toEqual({ ...held(text), isBeingChecked: true });
+    expect(decideAt(minute, last)).toEqual({ ...held(text), isBeingChecked: true });
   });
 
   it('lets an alert time out after the grace period, with the text that notifiers recognize', () => {
     const text = 'no data for one hour: nobody knows whether this goes on';
-    expect(holdUntilChecked(NO_DATA, held('down'), at(60))).toEqual({ kind: 'expired', text });
+    expect(decideAt(60, held('down'))).toEqual({ kind: 'expired', text });
   });
 });

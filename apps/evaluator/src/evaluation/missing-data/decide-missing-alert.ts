@@ -15,7 +15,7 @@ export interface SilentTarget {
    * scraped recently), or `silent` (it has stopped sending without being removed).
    *
    * The series has ended for good with `series-gone` (the source still sends other series), `target-removed` (its
-   * scraper no longer has the target), and `no-source` (no label names a source).
+   * scraper no longer has the target), and `no-source` (its source can't be found).
    */
   readonly why: 'down' | 'late' | 'silent' | 'series-gone' | 'target-removed' | 'no-source';
   /** '' if the series have no such label. */
@@ -27,6 +27,8 @@ export interface SilentTarget {
   readonly lastMs?: number | undefined;
   /** The error of its last scrape, if known. */
   readonly error?: string | undefined;
+  /** The outcome of the search over many metric names, if `why` depends on one. */
+  readonly search?: 'succeeded' | 'rejected' | undefined;
 }
 
 /** An active alert that has dropped out of its rule's query result. */
@@ -46,6 +48,8 @@ export interface Evidence {
   readonly endsAnyway: boolean;
   /** Whether the datasource has no trace of an input series, which suggests that it lost its data or was replaced. */
   readonly isLost: boolean;
+  /** Whether the rule doesn't aggregate, and the series that the alert is about still exist. */
+  readonly hasOwnSeries: boolean;
   /** Whether the alert reappears when the rule, and the recording rules it depends on, are evaluated again. */
   readonly reappearsWhenRecomputed: boolean;
   /**
@@ -69,6 +73,8 @@ interface MissingAlertDecisionContext {
   readonly annotations: Labels;
   /** Whether the rule's expression has changed since the alert was seen. */
   readonly isRuleChanged: boolean;
+  /** Whether the datasource marked the rule's result as partial. */
+  readonly isPartial: boolean;
 }
 
 /**
@@ -79,6 +85,34 @@ const USUAL_DELAY_MS = 120_000;
 
 /** A pause of this length between two results of a rule counts as an outage of Tocsin or the datasource. */
 const OUTAGE_MS = 180_000;
+
+/** The longest time that checks without a result delay a resolution, ms. */
+const MAX_UNCHECKED_MS = 300_000;
+
+/**
+ * How long an alert must be missing from partial results before it resolves, ms. A lost store takes the history of its
+ * series along, so no check can see them. Their new samples reach another store within this time.
+ */
+const REROUTE_MS = 300_000;
+
+export const PARTIAL_RESPONSE = "the datasource's response is partial";
+
+/** What a check knows if the datasource has shown nothing about an alert's series. */
+export const NO_EVIDENCE: Evidence = {
+  silent: [],
+  endsAnyway: false,
+  isLost: false,
+  hasOwnSeries: false,
+  reappearsWhenRecomputed: false,
+  gap: null,
+};
+
+const OVER: Verdict = { kind: 'over', resolution: { because: 'no-result' } };
+
+const OVER_UNCHECKED: Verdict = {
+  kind: 'over',
+  resolution: { because: 'no-result', value: "the rule no longer returns it, and its data couldn't be checked" },
+};
 
 /**
  * Decides whether an alert that is missing in its rule's result has ended. It has, unless a source of its series is
@@ -100,10 +134,17 @@ export function decideMissingAlert(
   }
   const holding = evidence.endsAnyway ? [] : listHoldingTargets(alert, silent, atMs);
   const unavailable = holding.filter((target) => !isSeriesGone(target));
+  // A firing alert can wait until a doubt is settled. A pending one can't, because that would forget a dip.
+  if (alert.isPending && noData.evidence === 'none' && unavailable.every(({ why }) => why === 'late')) return OVER;
   if (unavailable.length > 0) return withoutSamples(unavailable, noData, context);
-  if (holding.length > 0 || (alert.hasPendingReplica && !alert.isPending))
-    return { kind: 'no-data', noData, text: null };
-  if (evidence.reappearsWhenRecomputed) return holdWithoutData('its data arrives or is recorded late', noData, context);
+  if (holding.some((target) => isUnrefuted(target, noData))) return holdWithoutData(null, noData, context);
+  if (alert.hasPendingReplica && !alert.isPending) return { kind: 'no-data', noData: withEvidence(noData), text: null };
+  if (holding.length > 0) return { kind: 'no-data', noData, text: null };
+  if (evidence.reappearsWhenRecomputed) {
+    // A recorded series always lags behind its inputs a little.
+    if (isUsualDelay(noData, context)) return { kind: 'no-data', noData, text: null };
+    return holdWithoutData('its data arrives or is recorded late', noData, context);
+  }
 
   const backSinceMs = alert.noData.backSinceMs ?? atMs;
   // The wait is limited, because a series may get fewer samples from now on. But a large gap can also mean that its
@@ -112,6 +153,10 @@ export function decideMissingAlert(
   if (evidence.gap !== null && atMs - backSinceMs < waitMs) {
     const refilling = changed(alert.noData, endingTargets, backSinceMs);
     return holdWithoutData('its data is back, but not yet complete', refilling, context);
+  }
+  const mayBeInLostStore = context.isPartial && !alert.isPending && !evidence.hasOwnSeries;
+  if (mayBeInLostStore && atMs - noData.sinceMs < REROUTE_MS) {
+    return holdWithoutData(PARTIAL_RESPONSE, changed(noData, endingTargets, alert.noData.backSinceMs), context);
   }
   return { kind: 'over', resolution: toResolution(silent, value, context) };
 }
@@ -127,13 +172,20 @@ export function listHoldingTargets(alert: MissingAlert, silent: readonly SilentT
   const { noData, isPending } = alert;
   const isConfirmed = isPending || countIf(silent, isSeriesGone) <= noData.endingTargets;
   const followsOutage = noData.sinceMs - noData.seenMs > OUTAGE_MS && atMs - noData.sinceMs < USUAL_DELAY_MS;
-  return silent.filter(({ why }) => {
+  return silent.filter((target) => {
+    const { why } = target;
+    if (isUnrefuted(target, noData)) return true;
     if (why === 'target-removed') return false;
     if (why === 'series-gone') return !isConfirmed;
     // After an outage, series that another server records need some time to return.
     if (why === 'no-source') return !isConfirmed || followsOutage;
     return true;
   });
+}
+
+/** Returns whether an earlier search found the alert's source unavailable, and the datasource now rejects the search. */
+function isUnrefuted({ search }: SilentTarget, { evidence }: NoDataState): boolean {
+  return search === 'rejected' && evidence === 'search';
 }
 
 /** Returns whether the series of a target have ended, although nothing shows that it is unavailable or removed. */
@@ -149,21 +201,62 @@ export function hasEnded(target: SilentTarget): boolean {
 type GraceContext = Pick<MissingAlertDecisionContext, 'atMs' | 'graceMs'>;
 
 /**
- * Decides that an alert with no data stays active, or that it times out if the grace period is over. `text` is the
- * reason to show to users, or null to show none.
+ * Decides that an alert stays active because there is evidence that its data is missing, or that it times out if the
+ * grace period is over. `text` is the reason to show to users, or null to leave the reason as it is.
  */
-export function holdWithoutData(text: string | null, noData: NoDataState, { atMs, graceMs }: GraceContext): Verdict {
+export function holdWithoutData(text: string | null, before: NoDataState, { atMs, graceMs }: GraceContext): Verdict {
+  const noData = withEvidence(before);
   // Show no reason in the first evaluation without data, because a single failed scrape isn't worth mentioning.
   if (atMs <= noData.sinceMs) return { kind: 'no-data', noData, text: null };
   return atMs - noData.sinceMs < graceMs ? { kind: 'no-data', noData, text } : toTimedOutVerdict(graceMs);
+}
+
+/** A check in which a required query has failed. */
+interface FailedCheck {
+  readonly kind: 'failed';
+  readonly reason: string;
+}
+
+/** How a check has ended for one alert. */
+export type CheckOutcome = Verdict | FailedCheck;
+
+/** An alert whose check has failed or is still running. */
+interface UncheckedAlert extends Pick<MissingAlert, 'noData' | 'isPending'> {
+  /** Undefined if the check is still running. */
+  readonly failure: FailedCheck | undefined;
+  /** The outcome of the check before it, if there was one. */
+  readonly last: CheckOutcome | undefined;
+}
+
+/** The time and the settings that `decideUnchecked` needs. */
+interface UncheckedContext extends GraceContext {
+  /** Whether a firing alert waits for a check even without evidence, because of a setting or a partial result. */
+  readonly requiresCheck: boolean;
+}
+
+/**
+ * Decides about an alert whose check has no result. Not knowing is not evidence: unless an earlier check found some, a
+ * pending alert starts over, and a firing one resolves after `MAX_UNCHECKED_MS` without being marked as having no data.
+ */
+export function decideUnchecked(
+  { noData, isPending, failure, last }: UncheckedAlert,
+  context: UncheckedContext,
+): Verdict {
+  if (noData.evidence === 'none' && isPending) return OVER;
+  if (noData.evidence === 'none' && !context.requiresCheck) {
+    if (context.atMs - noData.sinceMs >= Math.min(MAX_UNCHECKED_MS, context.graceMs)) return OVER_UNCHECKED;
+    return { kind: 'no-data', noData, text: null, ...(!failure && { isBeingChecked: true }) };
+  }
+  if (!failure) return holdUntilChecked(noData, last, context);
+  return holdWithoutData(`its data cannot be checked: ${failure.reason}`, noData, context);
 }
 
 /**
  * Keeps an alert active while its missing-data check is still running, up to the grace period. If the previous decision
  * (`last`) gave a reason for the missing data, the alert keeps that reason.
  */
-export function holdUntilChecked(noData: NoDataState, last: Verdict | undefined, context: GraceContext): Verdict {
-  const isOverdue = context.atMs - noData.sinceMs >= USUAL_DELAY_MS;
+function holdUntilChecked(noData: NoDataState, last: CheckOutcome | undefined, context: GraceContext): Verdict {
+  const isOverdue = last?.kind !== 'failed' && context.atMs - noData.sinceMs >= USUAL_DELAY_MS;
   const verdict = holdWithoutData(isOverdue ? 'its data has not been checked yet' : null, noData, context);
   const hasReason = last?.kind === 'no-data' && last.text !== null;
   if (verdict.kind !== 'no-data') return verdict;
@@ -177,17 +270,27 @@ export function toTimedOutVerdict(graceMs: number): Verdict {
   return { kind: 'expired', text: `no data for ${grace}: nobody knows whether this goes on` };
 }
 
+function isUsualDelay({ sinceMs }: NoDataState, { atMs, graceMs }: GraceContext): boolean {
+  return atMs - sinceMs < Math.min(USUAL_DELAY_MS, graceMs);
+}
+
+function withEvidence(noData: NoDataState): NoDataState {
+  return noData.evidence === 'none' ? { ...noData, evidence: 'found' } : noData;
+}
+
 function withoutSamples(
   targets: readonly SilentTarget[],
   noData: NoDataState,
   context: MissingAlertDecisionContext,
 ): Verdict {
-  const isEarly = context.atMs - noData.sinceMs < Math.min(USUAL_DELAY_MS, context.graceMs);
+  const isEarly = isUsualDelay(noData, context);
   const mentioned = targets.filter(({ why }) => why !== 'late' || !isEarly);
   const [first] = mentioned.sort((a, b) => (a.job + a.instance < b.job + b.instance ? -1 : 1));
   if (first === undefined) return { kind: 'no-data', noData, text: null };
   const sinceMs = first.lastMs ?? noData.seenMs;
-  const verdict = holdWithoutData(reasonText(first, mentioned.length - 1, sinceMs, context.atMs), noData, context);
+  const isFromSearch = noData.evidence !== 'search' && mentioned.some(({ search }) => search === 'succeeded');
+  const text = reasonText(first, mentioned.length - 1, sinceMs, context.atMs);
+  const verdict = holdWithoutData(text, isFromSearch ? { ...noData, evidence: 'search' } : noData, context);
   const isJobSilent = !first.hasHealthyJob || first.why === 'silent' || first.why === 'late';
   if (verdict.kind !== 'no-data' || verdict.text === null || !isJobSilent) return verdict;
   return { ...verdict, silentJob: { job: first.job, sinceMs } };

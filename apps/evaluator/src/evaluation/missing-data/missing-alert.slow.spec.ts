@@ -125,14 +125,14 @@ describe('an alert that leaves the result', () => {
     expect(await ends('mem > 80', target('a', { mem: '90x9', up: '1x9' }), { scrapePools })).toEqual([expected]);
   });
 
-  it('is kept if the checks of its exporter cannot be queried', async () => {
+  it('is kept for five minutes if the checks of its exporter cannot be queried', async () => {
     const through = (source: Datasource): Datasource => ({
       query: async (expr, atMs, signal) =>
         expr.includes('probe_success') ? { kind: 'failed', reason: 'too busy' } : source.query(expr, atMs, signal),
     });
     const series = target('a', { mem: '90x9 stale', up: UP, mysql_up: '1x9 0x30' });
     expect(await ends('mem > 80', series, { through })).toEqual([
-      '11m a no data: its data cannot be checked: too busy',
+      "15m a resolved: the rule no longer returns it, and its data couldn't be checked",
     ]);
   });
 
@@ -558,9 +558,9 @@ describe('the state "no data"', () => {
 
   it('does not count the time in which the evaluator is off', async () => {
     const groups = [aRuleGroup({ rules: [{ expr: 'mem > 80' }] })];
-    const groupsAt = (minute: number) => (minute >= 20 && minute < 100 ? [] : groups);
+    const groupsAt = (minute: number) => (minute >= 20 && minute < 70 ? [] : groups);
     const { changes } = await playSeries({ series: target('a', GOES_DOWN), groupsAt, until: 160 });
-    expect(changes.at(-1)).toBe(`150m a ${UNKNOWN}`);
+    expect(changes.at(-1)).toBe(`120m a ${UNKNOWN}`);
   });
 
   it('does not keep new alerts out of a rule with a limit', async () => {
@@ -596,7 +596,7 @@ describe('the state "no data"', () => {
     expect(await ends('mem > 80', target('a', GOES_DOWN), { through })).toEqual(['10m a resolved: no-result']);
   });
 
-  it('begins if the datasource rejects the check queries', async () => {
+  it('does not begin if the check queries fail', async () => {
     const through = (source: Datasource): Datasource => ({
       query: async (expr, atMs, signal) =>
         expr.startsWith('topk') && atMs < 900_000
@@ -604,7 +604,6 @@ describe('the state "no data"', () => {
           : source.query(expr, atMs, signal),
     });
     expect(await ends('mem > 80', target('a', { mem: '90x9 71x30', up: UP }), { through })).toEqual([
-      '11m a no data: its data cannot be checked: too busy',
       '15m a resolved: the value is now 71, threshold 80',
     ]);
   });

@@ -71,8 +71,9 @@ async function checkAllPossibleInputs(checks: readonly AlertCheck[], context: Ch
   for (const [at, check] of checks.entries()) {
     const { silent, endsAnyway, gap, isLost } = ofInputs[at]!;
     const own = check.evidence;
+    const hasOwnSeries = own.hasOwnSeries && !request.rule.isAggregated;
     // With `or vector(0)`, the series is still recorded without inputs, so it doesn't prove that they exist.
-    check.evidence = { ...own, silent, endsAnyway, gap: gap ?? own.gap, isLost: isLost && hasDefault };
+    check.evidence = { ...own, silent, endsAnyway, hasOwnSeries, gap: gap ?? own.gap, isLost: isLost && hasDefault };
   }
 }
 

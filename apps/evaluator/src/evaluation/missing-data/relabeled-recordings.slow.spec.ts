@@ -132,8 +132,8 @@ describe('an alert on a relabeled series', () => {
     expect(await play(addTenant, series, { record: 'sum by (env) (mem)', fault: loseHost })).toEqual(NO_DATA);
   });
 
-  it('has no data if the check fails', async () => {
+  it('stays as it is at first if the check fails', async () => {
     const fault = (expr: string) => (expr.startsWith('topk') ? '(' : expr);
-    expect(await play(addTenant, RECOVERS, { fault })).toEqual([expect.stringContaining('cannot be checked')]);
+    expect(await play(addTenant, RECOVERS, { fault })).toEqual([]);
   });
 });

@@ -107,18 +107,14 @@ describe('if the queries that check the data of rules hang', () => {
     expect(datesMs.map((atMs) => atMs / MINUTE_MS)).toEqual([0, 2, 4, 6]);
   });
 
-  it('the alert has no data, and times out after an hour', async () => {
+  it('the alert resolves after five minutes, without ever having no data', async () => {
     const { changes } = await play({
       rules: [MEMORY],
       metrics: { mem: '90 70x70' },
       checkQueryMs: Infinity,
-      untilMinute: 62,
+      untilMinute: 7,
     });
-    expect(changes).toEqual([
-      '0m Memory firing',
-      '3m Memory firing: its data has not been checked yet',
-      '61m Memory ended: no data for one hour: nobody knows whether this goes on',
-    ]);
+    expect(changes).toEqual(['0m Memory firing', '6m Memory ended']);
   });
 });
 

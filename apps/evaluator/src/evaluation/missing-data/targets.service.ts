@@ -10,10 +10,11 @@ import { type CheckQueries, SeriesByLabels } from './check-queries.client';
 import type { SilentTarget } from './decide-missing-alert';
 import {
   buildEarlierQuery,
-  buildFailingChecksQuery,
-  buildFreshQuery,
   buildGroupQuery,
   buildMatchers,
+  buildSourcesQuery,
+  formatHealthSearch,
+  formatSearch,
   formatSelector,
   type Span,
   splitIntoMatchers,
@@ -26,7 +27,7 @@ export const REPLICA_LABELS = ['replica', 'prometheus_replica', '__replica__'];
 export const TARGET_LABELS = ['job', 'instance', 'cluster', 'host', ...REPLICA_LABELS];
 
 /** The series that show whether a source is alive: `up` for a scrape target, `push_time_seconds` for a pushed group. */
-const REPORTS = 'up|push_time_seconds';
+const REPORTS = ['up', 'push_time_seconds'];
 
 /** The labels that identify the source of a series that has no `up` or `push_time_seconds`, in order of preference. */
 const SOURCE_LABELS = ['job', 'instance', 'host'];
@@ -40,7 +41,7 @@ const EXPOSED = '[^:A][^:]*';
 /** A matcher that excludes the series that a scraper writes even if its target returns nothing. */
 const NOT_OF_SCRAPER: LabelMatcher = { name: '__name__', operator: '!~', value: 'up|scrape_.+' };
 
-type TargetState = Pick<SilentTarget, 'why' | 'lastMs' | 'error'>;
+type TargetState = Pick<SilentTarget, 'why' | 'lastMs' | 'error' | 'search'>;
 
 /**
  * Finds out why series have no new samples, by looking at their sources. The keys of the result are the objects in
@@ -95,10 +96,12 @@ interface Sources {
   readonly recent: SeriesByLabels;
   /** The `…_up` and `probe_success` series that are 0. */
   readonly failingChecks: SeriesByLabels;
+  /** Whether the datasource rejected the search for `…_up`, so that `failingChecks` has only `probe_success`. */
+  readonly isHealthSearchRejected: boolean;
   /** When and how each `up` or `push_time_seconds` series that no longer exists has ended. */
   readonly ends: ReadonlyMap<Sample, SeriesEnd>;
-  /** The series that have no `up` or `push_time_seconds`, but whose source still sends other samples. */
-  readonly withDeliveringSource: ReadonlySet<Labels>;
+  /** The states of the series without `up` or `push_time_seconds`, unless their source sends new samples. */
+  readonly quietSources: ReadonlyMap<Labels, TargetState>;
 }
 
 /**
@@ -112,23 +115,26 @@ async function findOtherStates(
   if (series.length === 0) return new Map();
   // The queries cover all targets of the jobs, so that other rules can use the same responses.
   const jobs = buildMatchers(['job'], series);
-  const selector = formatSelector(REPORTS, jobs);
-  const [current, recent, before, failing] = await Promise.all([
-    checkQueries.ask(selector),
-    checkQueries.ask(`last_over_time(${selector}[${span.freshMs}ms])`),
-    checkQueries.ask(buildEarlierQuery(selector, span)),
-    checkQueries.ask(buildFailingChecksQuery(jobs)),
+  const askReports = (build: (selector: string) => string) =>
+    checkQueries.ask(REPORTS.map((name) => build(formatSelector(name, jobs))).join(' or '));
+  const health = formatHealthSearch(jobs);
+  const [current, recent, before, unhealthy] = await Promise.all([
+    askReports((selector) => selector),
+    askReports((selector) => `last_over_time(${selector}[${span.freshMs}ms])`),
+    askReports((selector) => buildEarlierQuery(selector, span)),
+    checkQueries.search(health, `${health} == 0`),
   ]);
   const known = new SeriesByLabels([...current.samples, ...before.samples]);
   const reportsBySeries = new Map(series.map((labels) => [labels, findReport(labels, known)]));
   const reports = unique(reportsBySeries.values()).filter((report) => report !== null);
   const ended = reports.filter(({ labels }) => !current.has(labels));
   const unreported = series.filter((labels) => reportsBySeries.get(labels) === null);
-  const [ends, withDeliveringSource] = await Promise.all([
+  const [ends, quietSources, failingChecks] = await Promise.all([
     findSeriesEnds(ended, span, checkQueries),
-    findWithDeliveringSource(unreported, span, checkQueries),
+    findQuietSources(unreported, span, checkQueries),
+    unhealthy ?? checkQueries.ask(`${formatSelector('probe_success', jobs)} == 0`),
   ]);
-  const sources = { current, recent, failingChecks: failing, ends, withDeliveringSource };
+  const sources = { current, recent, failingChecks, isHealthSearchRejected: unhealthy === null, ends, quietSources };
   return new Map(Array.from(reportsBySeries, ([labels, report]) => [labels, classifySource(labels, report, sources)]));
 }
 
@@ -139,7 +145,8 @@ async function findOtherStates(
 function classifySource(labels: Labels, report: Sample | null, sources: Sources): TargetState {
   if (report === null) {
     if (findSourceLabel(labels) === undefined) return { why: 'no-source' };
-    if (!sources.withDeliveringSource.has(labels)) return { why: 'silent' };
+    const quiet = sources.quietSources.get(labels);
+    if (quiet !== undefined) return quiet;
   } else {
     if (!sources.current.has(report.labels)) {
       const end = sources.ends.get(report);
@@ -150,7 +157,8 @@ function classifySource(labels: Labels, report: Sample | null, sources: Sources)
   }
   const { job = '', instance = '' } = labels;
   const check = sources.failingChecks.find({ job, instance }).find((one) => isCheckAbout(one, labels));
-  return check ? { why: 'down', error: `${check.labels['__name__']} is 0` } : { why: 'series-gone' };
+  const search = sources.isHealthSearchRejected ? 'rejected' : 'succeeded';
+  return check ? { why: 'down', error: `${check.labels['__name__']} is 0`, search } : { why: 'series-gone', search };
 }
 
 /**
@@ -180,25 +188,29 @@ function findSourceLabel(labels: Labels): string | undefined {
 }
 
 /**
- * Returns the series whose source still sends any samples at all. This is for sources that have no `up` or
- * `push_time_seconds` series, such as applications that use remote write.
+ * Returns the states of the series whose source isn't seen to send any new samples. This is for sources that have no
+ * `up` or `push_time_seconds` series, such as applications that use remote write.
  */
-async function findWithDeliveringSource(
+async function findQuietSources(
   series: readonly Labels[],
   span: Span,
   checkQueries: CheckQueries,
-): Promise<ReadonlySet<Labels>> {
-  const found = new Set<Labels>();
+): Promise<ReadonlyMap<Labels, TargetState>> {
+  const states = new Map<Labels, TargetState>();
   for (const [name, named] of Map.groupBy(series, findSourceLabel)) {
     if (name === undefined) continue;
     // Without a matcher for the sources, the query would read every series of the datasource.
-    for (const matcher of splitIntoMatchers(name, named)) {
-      const selector = formatSelector(EXPOSED, [NOT_OF_SCRAPER, matcher]);
-      const delivering = await checkQueries.ask(buildGroupQuery([name], buildFreshQuery(selector, span)));
-      for (const labels of named) if (delivering.has({ [name]: labels[name]! })) found.add(labels);
+    for (const { matcher, labelSets } of splitIntoMatchers(name, named)) {
+      const selector = formatSearch(EXPOSED, [NOT_OF_SCRAPER, matcher]);
+      const found = await checkQueries.search(selector, buildSourcesQuery(selector, name, span));
+      for (const labels of labelSets) {
+        const source = found?.find({ [name]: labels[name]! })[0];
+        if (found === null) states.set(labels, { why: 'no-source', search: 'rejected' });
+        else if (source?.value !== 1) states.set(labels, { why: source ? 'late' : 'silent', search: 'succeeded' });
+      }
     }
   }
-  return found;
+  return states;
 }
 
 /** How a series has ended. */

@@ -3,10 +3,11 @@ import { OnStart, OnStop } from '@tocsin/common/lifecycle/lifecycle.service';
 import { Log, createLoggedAttempt } from '@tocsin/common/log/log';
 import { Clock, type Timer } from '@tocsin/common/time/clock';
 import { createEmptyGroup } from '../../rules/rule-group';
+import { EvaluationQueue } from '../../state/evaluation-queue';
 import { EVALUATION_PARTITION } from '../../state/evaluation-queue-names';
 import { GroupStatesService } from '../../state/group-states.service';
 import { RuleGroupsService } from '../system-alerts/rule-groups.service';
-import { EvaluationQueue, GroupSchedulerService } from './group-scheduler.service';
+import { GroupSchedulerService } from './group-scheduler.service';
 
 const SEARCH_INTERVAL_MS = 5 * 60_000;
 

@@ -60,6 +60,7 @@ function anInstance(name: string, takesMs: (group: RuleGroup) => number = () => 
         if (takesMs(group) > 0) await sleep(clock, takesMs(group), signal);
         return 'evaluated';
       },
+      extendUntilCleanUp: async (_, plannedMs) => plannedMs,
       cleanUp: async ({ name }) => {
         if (failingCleanUps-- > 0) throw new Error('sending failed');
         cleanedUp.push(name);

@@ -127,8 +127,8 @@ function endText(alert: StoredAlert, { nowMs, labels }: Explanation): Sentence {
   const noData = getNoDataEndReason(alert, nowMs);
   const why = whyResolved(alert, nowMs);
   if (noData !== undefined) return sentence`Timed out at ${at}. ${describeNoDataEnd(noData)}.`;
-  if (why?.continuedBy !== undefined) return successorText(labels, why.continuedBy, at);
   const reason = resolvedText(alert, nowMs) ?? '';
+  if (why?.continuedBy !== undefined) return successorText(labels, why.continuedBy, reason, at);
   if (why === null || why.because === 'sender' || why.because === 'no-result')
     return sentence`Resolved at ${at}: ${reason}.`;
   return sentence`Resolved at ${at} only because ${reason}: the problem may still be there.`;
@@ -153,10 +153,10 @@ function notFiringText(explanation: Explanation): Sentence {
   return sentence`${state} Tocsin could not check whether the rule has data.${{ error: data.reason }}`;
 }
 
-function successorText(labels: Labels, successor: Labels, at: SentencePart): Sentence {
+function successorText(labels: Labels, successor: Labels, reason: string, at: SentencePart): Sentence {
   const changed = new Set([...listDifferingLabels(successor, labels), ...listDifferingLabels(labels, successor)]);
   const link = linkTo({ fingerprint: fingerprint(successor), labels: successor });
-  return sentence`Not resolved: it continues as ${link} with ${formatNamedLabels([...changed], successor)}, because the labels of its rule were changed at ${at}.`;
+  return sentence`Not resolved: it continues as ${link} with ${formatNamedLabels([...changed], successor)}, because ${reason} at ${at}.`;
 }
 
 function similarText(wanted: Labels, similar: NonNullable<Explanation['similar']>): Sentence {

@@ -13,7 +13,7 @@ interface WhyResolved {
   readonly because: ResolvedBecause;
   /** See `Resolution`. */
   readonly value?: string | undefined;
-  /** The labels of the alert that replaces this one, if the labels of its rule were changed. */
+  /** The labels of the alert that replaces this one, if its labels were changed. */
   readonly continuedBy?: Labels | undefined;
 }
 
