@@ -22,6 +22,7 @@ jobs:
           - npm run model -- --exact --traces 3000
           - npm run model -- --nights --traces 2000
           - npm run model -- --incidents --traces 5000
+          - npm run model -- --twins --traces 5000
           - npm run model -- --evaluators --traces 2000
           # This includes the models that only run as tests, such as those of acknowledgements and backtests.
           - npm run test:all -- test/model

@@ -8,6 +8,7 @@ import { checkDays } from './incidents/play-days';
 import { describeFailure } from './many-traces';
 import { checkNight } from './night/random-nights';
 import { runSeed } from './run-trace';
+import { checkTwins } from './twins/play-twins';
 
 /** Sent by a process after each trace. */
 interface Played {
@@ -27,6 +28,7 @@ const CHECKS = {
   nights: checkNight,
   evaluators: checkEvaluators,
   incidents: checkDays,
+  twins: checkTwins,
 };
 
 const { values } = parseArgs({
@@ -38,6 +40,7 @@ const { values } = parseArgs({
     nights: { type: 'boolean', default: false },
     evaluators: { type: 'boolean', default: false },
     incidents: { type: 'boolean', default: false },
+    twins: { type: 'boolean', default: false },
     part: { type: 'string' },
   },
 });

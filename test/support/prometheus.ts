@@ -68,9 +68,12 @@ export class Prometheus {
     return prometheus;
   }
 
-  /** Replaces its section `scrape_configs`. This needs the flag `--web.enable-lifecycle`. */
-  async reload(scrapeConfigs: readonly object[]): Promise<void> {
-    this.directory.write('prometheus.yml', JSON.stringify({ ...this.config, scrape_configs: scrapeConfigs }));
+  /** Replaces its section `scrape_configs`, and any `others`. This needs the flag `--web.enable-lifecycle`. */
+  async reload(scrapeConfigs: readonly object[], others: object = {}): Promise<void> {
+    this.directory.write(
+      'prometheus.yml',
+      JSON.stringify({ ...this.config, ...others, scrape_configs: scrapeConfigs }),
+    );
     const response = await fetch(`${this.url}/-/reload`, { method: 'POST' });
     if (!response.ok) throw new Error(`cannot reload Prometheus: ${await response.text()}`);
   }

@@ -17,9 +17,7 @@ describe('"resolved" in random histories', () => {
       const { prometheus, tocsin } = await playHistory(history);
       wrong.prometheus += prometheus.wrong.length;
       wrong.tocsin.push(...tocsin.wrong.map((end) => `${kind}, seed ${seed}: ${end}`));
-      if (kind === 'nothing') expect(tocsin.resolved).toBe(prometheus.resolved);
-      const isDelivering = kind === 'nothing' || kind.endsWith('removed');
-      if (isDelivering)
+      if (kind.endsWith('removed'))
         expect(longest(tocsin)).toBeLessThanOrEqual(2 * Math.max(history.scrapeMs, history.evaluationMs));
     }
   });

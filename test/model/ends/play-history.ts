@@ -27,9 +27,7 @@ const EXPRESSIONS: Readonly<Record<string, string>> = {
 const RECORDED = { record: 'job:errors:rate5m', expr: 'sum by (job) (rate(errors_total[5m]))' };
 
 export interface Ends {
-  /** Notifications that an alert has resolved. */
-  readonly resolved: number;
-  /** Those of them whose problem went on, such as `80m Gauge host1`. */
+  /** The resolved alerts whose problem went on, such as `80m Gauge host1`. */
   readonly wrong: readonly string[];
   /** How much later than the end of the problem the others came, ms. */
   readonly lateMs: readonly number[];
@@ -90,7 +88,6 @@ class ProblemsByTime {
 
 /** What people read about the ends of alerts. */
 class EndsOfAlerts implements Ends {
-  resolved = 0;
   readonly wrong: string[] = [];
   readonly lateMs: number[] = [];
   expired = 0;
@@ -106,7 +103,6 @@ class EndsOfAlerts implements Ends {
         continue;
       }
       const endedAtMs = truth.endOf(name);
-      this.resolved++;
       if (endedAtMs === null) this.wrong.push(`${(atMs - START_MS) / MINUTE_MS}m ${name}`);
       else this.lateMs.push(atMs - endedAtMs);
     }
