@@ -138,6 +138,15 @@ describe('an alert whose end passed during a downtime of over an hour', () => {
     expect(pagerduty.changes).toEqual(['opened pager']);
   });
 
+  it('is notified once it is confirmed, if a notification has left it out', async () => {
+    const { notifier, pass } = await startAfterDowntime(7 * DAY_MS, {}, { names: ['a'] });
+    const lasting = { endsAt: new Date(NOON_MS + 8 * DAY_MS) };
+    await send(notifier, ['fresh'], lasting);
+    await pass(MINUTE_MS);
+    await send(notifier, ['a'], lasting);
+    expect(await pass(5 * MINUTE_MS)).toContain('team firing a, fresh');
+  });
+
   it('inhibits again once it is confirmed', async () => {
     const { notifier, pass } = await startAfterDowntime(2 * HOUR_MS);
     await send(notifier, ['old', 'fresh']);
@@ -145,9 +154,9 @@ describe('an alert whose end passed during a downtime of over an hour', () => {
   });
 
   it('keeps its group from being reported as resolved until it times out', async () => {
-    const { notifier, pass } = await startAfterDowntime(2 * HOUR_MS, { endsAt: new Date(NOON_MS + HOUR_MS) });
+    const { notifier, pass } = await startAfterDowntime(2 * HOUR_MS, { endsAt: new Date(NOON_MS + 20 * MINUTE_MS) });
     await send(notifier, ['old'], { endsAt: new Date(notifier.clock.nowMs()) });
-    expect(await pass(4 * MINUTE_MS)).toEqual([]);
+    expect(await pass(19.5 * MINUTE_MS)).toEqual([]);
     expect(await pass(2 * MINUTE_MS)).toEqual(['alice resolved old', 'team resolved old']);
   });
 

@@ -375,10 +375,10 @@ function toDeliveredNotification(
   const isNewIncident = reason === 'first notification' && !isAssumed(previous);
   const withoutData = updateNoDataAlerts(alerts, isNewIncident ? null : previous);
   const { firing, resolved } = splitFingerprints(delivered);
-  const { awaited, unconfirmed } = delivered.withheld ?? {};
+  const awaited = delivered.withheld?.awaited;
   const notification = {
     ...common,
-    firing: firing.concat(awaited ?? [], unconfirmed ?? []),
+    firing: awaited === undefined ? firing : [...firing, ...awaited],
     resolved,
     ...(awaited && { awaited, hashing: 'xxhash' as const }),
     ...(hasEntries(withoutData) && { withoutData }),

@@ -1,3 +1,4 @@
+import { isResolved } from '@tocsin/labels/alert';
 import type { StoredAlert } from '../../storage/alerts/alert-store';
 import { type NotificationRecord, listOpenFingerprints } from '../../storage/notifications/notification-record';
 import {
@@ -8,7 +9,7 @@ import {
   forEachDraft,
   toNotifiedAlert,
 } from './flush';
-import { filterAddedAlerts, filterOpenAlerts } from './notify-of-changes';
+import { filterOpenAlerts } from './notify-of-changes';
 
 /**
  * The flush step that leaves out suppressed alerts. If all alerts are suppressed, the integration is not notified.
@@ -70,17 +71,18 @@ function selectAlertsForPerson(draft: NotificationDraft, flush: FlushState): Not
 }
 
 /**
- * The flush step that keeps unconfirmed alerts in the notification log. A delivery replaces the list of notified alerts,
- * so they would otherwise page as new once they are confirmed, and no one would hear of their end.
+ * The flush step that keeps unconfirmed alerts open for a receiver that was notified of them, so that it hears of their
+ * end. After a notification without them, they count as new once they are confirmed, as they would in Alertmanager.
  */
 export const keepUnconfirmedAlerts = forEachDraft((draft, { context }) => {
-  const { record, firing, withheld } = draft;
-  const open = filterOpenAlerts(record.lastNotified, context.unconfirmed);
-  // A notification without firing alerts closes the group for the receiver, so the alerts must then count as new.
-  if (open.length === 0 || firing.length === 0) return draft;
-  const added = new Set(filterAddedAlerts(record.lastNotified, open));
-  const unconfirmed = open.filter((alert) => !added.has(alert)).map(({ fingerprint }) => fingerprint);
-  return { ...draft, withheld: { ended: [], ...withheld, firing: true, unconfirmed } };
+  const { record, verdict, withheld } = draft;
+  const known = filterOpenAlerts(record.lastNotified, context.unconfirmed);
+  const awaited = known.filter((alert) => !isResolved(alert, context.nowMs));
+  if (awaited.length === 0) return draft;
+  // The target of a later escalation step may know none of the alerts that are firing now.
+  if (verdict === 'all alerts resolved') return { ...draft, verdict: 'none', isPostponed: true };
+  const open = [...(withheld?.open ?? []), ...awaited.map(({ fingerprint }) => fingerprint)];
+  return { ...draft, withheld: { ended: [], ...withheld, firing: true, open } };
 });
 
 /**

@@ -125,7 +125,8 @@ export function decideFlush(context: FlushContext): FlushDecision {
   // When resolved alerts leave the group, write the unchanged records too, to force a conflict. A notifier with a
   // different configuration may be about to notify of those alerts, and only one of the two writes may succeed. The new
   // sequence number also tells that notifier when this flush ran (see `getFlushTimeMs`).
-  if (settled.length > 0) {
+  // The timeout of an unconfirmed alert has changed the records in the context, so they are written then too.
+  if (settled.length > 0 || context.unconfirmed.some((alert) => isResolved(alert, context.nowMs))) {
     for (const { record, ...change } of unchanged) {
       changes.push({ ...change, record: { ...record, sequence: getNextSequence(record, context.nowMs) } });
     }

@@ -12,11 +12,8 @@ export interface Downtime {
   readonly isLong?: boolean;
 }
 
-/**
- * The longest lifetime of an unconfirmed alert, because its group's resolved notification waits for it. Prometheus
- * resends its alerts about once a minute.
- */
-const MAX_UNCONFIRMED_MS = 5 * 60_000;
+/** The longest lifetime of an unconfirmed alert, because its group's resolved notification waits for it. */
+const MAX_UNCONFIRMED_MS = 3_600_000;
 
 /**
  * Returns the write that extends an alert after downtime. The alert gets back the lifetime that it had left when the
@@ -31,7 +28,8 @@ export function restoreLifetime(alert: StoredAlert, outage: Downtime, nowMs: num
   const leftMs = getRemainingLifetimeMs(alert, outage);
   if (leftMs === null) return null;
   if (outage.isLong && alert.generatorURL !== '' && isResolved(alert, outage.noticedMs)) {
-    const endsAtMs = nowMs + Math.min(leftMs, MAX_UNCONFIRMED_MS);
+    // Its sender gets as much time as it has asked for between two messages.
+    const endsAtMs = nowMs + Math.min(alert.endsAtMs - alert.updatedAtMs, MAX_UNCONFIRMED_MS);
     return { kind: 'store', expected: alert, alert: { ...alert, endsAtMs, isUnconfirmed: true } };
   }
   const { fingerprint, updatedAtMs } = alert;
