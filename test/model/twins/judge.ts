@@ -71,7 +71,7 @@ function checkFiring(firing: Firing, outcome: Outcome): string | null {
 }
 
 /** Checks each evaluation after which the alert still fired, although its rule didn't return it. */
-function checkDelay({ id, name }: Firing, results: readonly TrueResult[], outcome: Outcome): string | null {
+function checkDelay({ id }: Firing, results: readonly TrueResult[], outcome: Outcome): string | null {
   const { checks, queryMs } = outcome.scenario;
   let missing: TrueResult[] = [];
   for (const result of results) {
@@ -81,11 +81,10 @@ function checkDelay({ id, name }: Firing, results: readonly TrueResult[], outcom
     const { atMs, keepFiringForMs } = result;
     const intervalMs = Math.max(...missing.map((one) => one.intervalMs));
     const editMs = outcome.editTimesMs.findLast((timeMs) => timeMs < atMs) ?? 0;
-    // A series that has ended must be missing in two checks.
-    const rounds = name === 'Vanishing' ? 2 : 1;
-    const checkedMs =
-      Math.max(first.atMs, editMs + intervalMs) + rounds * 2 * (QUERIES_PER_CHECK * queryMs + intervalMs);
-    const givenUpMs = first.atMs + 5 * MINUTE_MS + (editMs > first.atMs ? 2 : 1) * intervalMs;
+    const checkedMs = Math.max(first.atMs, editMs + intervalMs) + 2 * (QUERIES_PER_CHECK * queryMs + intervalMs);
+    // A series that has ended, or that has no new sample yet, needs two checks, and each of them can fail.
+    const failingMs = (checks === 'fail at times' ? 2 : 1) * 5 * MINUTE_MS;
+    const givenUpMs = first.atMs + failingMs + (editMs > first.atMs ? 2 : 1) * intervalMs;
     const latestMs = (checks === 'work' ? checkedMs : givenUpMs) + keepFiringForMs;
     if (atMs >= latestMs) return `has been missing since ${formatTime(first.atMs)}, and fires at ${formatTime(atMs)}`;
   }

@@ -20,7 +20,10 @@ export async function checkTwins(seed: number): Promise<string | null> {
   // Checks make evaluations take longer, so an edit during one would reach the twins at different evaluations.
   const advanceToPause = async (atMs: number): Promise<void> => {
     await clock.advance(Math.max(0, START_MS + atMs - clock.nowMs()));
-    while (twins.some(({ runningEvaluations }) => runningEvaluations > 0)) await clock.advance(100);
+    while (twins.some(({ runningEvaluations }) => runningEvaluations > 0)) {
+      if (clock.nowMs() > START_MS + 2 * LENGTH_MS) throw new Error('the evaluations never pause');
+      await clock.advance(100);
+    }
   };
 
   const editTimesMs: number[] = [];
@@ -37,6 +40,7 @@ export async function checkTwins(seed: number): Promise<string | null> {
   const [tocsin = [], prometheus = []] = twins.map(({ receiver }) => [...receiver.firings.values()]);
   twins[0].receiver.findTimeouts();
   twins[0].receiver.findDuplicates();
+  if (tocsin.length === 0) report('no alert has fired');
   if (twins[0].evaluations.length < LENGTH_MS / scenario.intervalMs / 4) report('the evaluations have stopped');
   const results = await listTrueResults(twins[0], world.prometheus);
   violations.push(...listViolations({ scenario, tocsin, prometheus, results, editTimesMs }));

@@ -13,7 +13,8 @@ export const FLAPPING = {
   Join: 'memory > 80 and on (instance) errors_total > 0',
   Sum: 'sum by (job) (memory) > 220',
   Vanishing: 'waiting > 0',
-  Pushed: 'avg_over_time(queue[3m]) > 75',
+  // This series has no `up`, and its alert can end between two samples, when an old one leaves the range.
+  Pushed: 'avg_over_time(queue[5m15s]) > 78',
 };
 
 /** These problems never end, but the scenario's `outage` can take their data away. */
@@ -31,7 +32,7 @@ export interface RuleSettings {
 /** The host whose alerts a relabeling rule may drop. */
 export const DROPPED_HOST = 'c';
 
-const RELABELINGS = [
+const RELABEL_CONFIGS = [
   '[]',
   '[{ target_label: team, replacement: "of-$1", source_labels: [job] }]',
   '[{ action: labeldrop, regex: region }]',
@@ -84,7 +85,7 @@ export function drawScenario(seed: number): Scenario {
     forMs: random.pick([0, 1, 2, 5]) * MINUTE_MS,
     keepFiringForMs: random.pick([0, 0, 0, 1, 3]) * MINUTE_MS,
   }));
-  const settings = { rules, region: 'east', relabeling: random.pick(RELABELINGS) };
+  const settings = { rules, region: 'east', relabeling: random.pick(RELABEL_CONFIGS) };
   const checks = random.pick(['work', 'work', 'work', 'fail', 'hang', 'fail at times'] as const);
   const outage = { of: random.pick(['host', 'agent', 'store'] as const), atMs: 25 * MINUTE_MS };
   const intervalMs = random.pick([15_000, 30_000, 60_000]);
@@ -114,7 +115,7 @@ function drawEdits(random: Random, first: Settings): Edit[] {
     // During a slow rollout of rules, two groups would evaluate the same rule, as two Prometheus servers would.
     const rolloutMs = rules === settings.rules ? random.pick([0, 30_000, 6 * MINUTE_MS]) : 0;
     const region = chance(random, 0.3) ? random.pick(['east', 'west', 'north']) : settings.region;
-    settings = { rules, region, relabeling: chance(random, 0.3) ? random.pick(RELABELINGS) : settings.relabeling };
+    settings = { rules, region, relabeling: chance(random, 0.3) ? random.pick(RELABEL_CONFIGS) : settings.relabeling };
     edits.push({ atMs, settings, by: random.pick(['reload', 'restart'] as const), rolloutMs });
     atMs += rolloutMs;
   }

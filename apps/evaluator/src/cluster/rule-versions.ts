@@ -29,6 +29,11 @@ export function* encodeRuleVersions(groups: readonly RuleGroup[]): Sliced<string
   return entries.sort().join(' ');
 }
 
+/** Returns whether the result of `encodeRuleVersions` lists a group. */
+export function listsGroup(versions: string, groupId: string): boolean {
+  return ` ${versions}`.includes(` ${toShortId(groupId)}`);
+}
+
 function toShortId(idOrEntry: string): string {
   return idOrEntry.slice(0, ID_LENGTH);
 }

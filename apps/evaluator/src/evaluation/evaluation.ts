@@ -13,7 +13,7 @@ import type { GroupState, LatestEvaluation } from '../state/group-states.service
 import type { RestoredAlerts } from '../state/restored-alerts';
 import type { RuleBudget } from '../state/rule-budget';
 import type { RecordedSeries } from '../state/rule-series';
-import type { KeptAlerts, RuleHealth, RuleProblem } from '../state/rule-state-codec';
+import type { DatedResult, KeptAlerts, RuleHealth, RuleProblem } from '../state/rule-state-codec';
 import type { EvaluationOptions } from './evaluation-options';
 import type { Supervision } from './group-evaluator.service';
 import type { LabelingPlan } from './labeling-plan';
@@ -34,6 +34,8 @@ export interface GroupEvaluation {
   /** Whether there is anywhere to write recorded series and `ALERTS`. */
   readonly storesSeries: boolean;
   readonly restored?: RestoredAlerts;
+  /** By rule ID, the last results of the rules that have just brought their alerts from another group. */
+  readonly movedResults?: ReadonlyMap<string, DatedResult>;
   /** Limits the growth of the group's rules. Undefined if they have no limit. */
   readonly budget?: RuleBudget | undefined;
   /** The results of the batched query. Rules that aren't in this map are queried one by one. */
@@ -132,9 +134,11 @@ export function interpretResult(
 
 /** Returns the expression hash and time of a rule's last complete result before this evaluation. */
 export function getPreviousResult(
-  { previous, evaluationTimeMs }: GroupEvaluation,
+  { previous, movedResults, evaluationTimeMs }: GroupEvaluation,
   rule: Rule,
-): { readonly expr: string; readonly atMs: number } {
+): DatedResult {
+  const moved = movedResults?.get(rule.id);
+  if (moved && moved.atMs < evaluationTimeMs) return moved;
   const { expr = hashExpression(rule), atMs = Infinity } = previous?.summary.rules[rule.id]?.lastResult ?? {};
   return { expr, atMs: Math.min(atMs, previous?.evaluationTimeMs ?? evaluationTimeMs) };
 }

@@ -94,10 +94,10 @@ export function keepUnmatchedRestored(restored: RestoredAlerts, evaluated: Evalu
 }
 
 /** Returns which part of each rule's state must be saved, by rule ID. Unchanged rules are left out. */
-export function listChangedRules(evaluated: EvaluatedRules, adoptedIds: Iterable<string>): ChangedRules {
+export function listChangedRules(evaluated: EvaluatedRules, unsavedIds: Iterable<string>): ChangedRules {
   const changed = new Map<string, 'all' | 'last-sent'>();
   for (const [{ id }, rule] of evaluated) if (rule.changed !== null) changed.set(id, rule.changed);
-  for (const id of adoptedIds) changed.set(id, 'all');
+  for (const id of unsavedIds) changed.set(id, 'all');
   return changed;
 }
 

@@ -20,7 +20,9 @@ export interface LabelingPlan {
 /** Compares `current` with the labelings that a group has `used`. `isAgreed` is called only if they differ. */
 export function planLabeling(current: Labeling, used: readonly UsedLabeling[], isAgreed: () => boolean): LabelingPlan {
   const bySettings = Map.groupBy(used.toSorted(descending('usedAtMs')), ({ settings }) => settings);
-  const isNew = used.length > 0 && !bySettings.delete(encodeLabeling(current));
+  const currentSettings = encodeLabeling(current);
+  const isNew = used.length > 0 && !bySettings.has(currentSettings);
+  bySettings.delete(currentSettings);
   const outdated = Array.from(bySettings).flatMap(([settings, [latest]]) => {
     const labeling = decodeLabeling(settings);
     return labeling ? [{ ...latest!, ...labeling }] : [];

@@ -2,15 +2,24 @@ import { Injectable } from '@nestjs/common';
 import { appendTo, countIf, indexBy } from '@tocsin/common/collections';
 import { ascending } from '@tocsin/common/order';
 import { LONG_DOWNTIME_MS } from '@tocsin/labels/alert';
+import { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
+import { listsGroup, RULE_VERSIONS } from '../cluster/rule-versions';
 import { ActiveRules } from '../rules/active-rules';
-import type { Rule, RuleGroup } from '../rules/rule-group';
+import { type Rule, type RuleGroup, toBaseId } from '../rules/rule-group';
 import { SYSTEM_FILE } from '../rules/system-group';
 import { skipEvaluationGap } from '../state/advance-rule';
-import { markAllUnsent, NO_ALERTS, type RuleAlerts } from '../state/alert-state';
+import { markAllUnsent, type RuleAlerts, type TrackedAlert } from '../state/alert-state';
 import { StoredGroupIds } from '../state/evaluation-queue';
 import { EVALUATION_PARTITION } from '../state/evaluation-queue-names';
 import { type GroupState, GroupStatesService } from '../state/group-states.service';
-import { findLastResult, type UsedLabeling, wasEvaluated } from '../state/rule-state-codec';
+import {
+  type DatedResult,
+  findLastResult,
+  type GroupSummary,
+  type UsedLabeling,
+  wasEvaluated,
+} from '../state/rule-state-codec';
+import { listDepartedBaseIds, renumberDuplicates } from './duplicate-rules';
 import { hashExpression } from './evaluation';
 import { EvaluationOptions } from './evaluation-options';
 import { getCoveredUntilMs, getLastEvaluatedMs } from './group-summary';
@@ -19,13 +28,27 @@ import { getCoveredUntilMs, getLastEvaluatedMs } from './group-summary';
 export interface MovedAlerts {
   /** The alerts that continue as they are. */
   readonly adopted: Map<string, RuleAlerts>;
+  /** The last complete results of the rules in `adopted`. */
+  readonly lastResults: Map<string, DatedResult>;
   /** The alerts that continue only if the rule's query returns them, because they may belong to another rule. */
   readonly candidates: Map<string, RuleAlerts>;
-  /** The labelings with which the old groups sent them. */
+  /** The labelings with which the old groups sent the `adopted` alerts. */
   readonly labelings: UsedLabeling[];
 }
 
-/** By rule ID, the groups that have the rule in their stored state, but no longer in their configuration. */
+/** A rule that has alerts in a group's stored state, but is no longer configured there. */
+interface DepartedRule {
+  readonly baseId: string;
+  readonly alerts: RuleAlerts;
+  readonly lastResult: DatedResult;
+  /** When that group last evaluated the rule, epoch ms. */
+  readonly evaluatedMs: number;
+  readonly summary: GroupSummary;
+  /** Whether another evaluator still has that group, during a rollout or because it runs other rule files. */
+  readonly isConfiguredElsewhere: boolean;
+}
+
+/** By `toBaseId`, the groups that have the rule in their stored state, but no longer in their configuration. */
 type GroupIdsByRule = ReadonlyMap<string, readonly string[]>;
 
 /** The rules that have left their groups, as of one configuration. */
@@ -46,48 +69,81 @@ export class MovedRulesService {
     private readonly queue: StoredGroupIds,
     private readonly states: GroupStatesService,
     private readonly active: ActiveRules,
+    private readonly instances: InstanceRegistry,
     private readonly options: EvaluationOptions,
   ) {}
 
   /** Returns the alerts that the group's rules have had elsewhere since `previous`. Rejects if the store fails. */
   async find(group: RuleGroup, previous: GroupState | null, atMs: number): Promise<MovedAlerts> {
-    const moved: MovedAlerts = { adopted: new Map(), candidates: new Map(), labelings: [] };
+    const moved: MovedAlerts = { adopted: new Map(), lastResults: new Map(), candidates: new Map(), labelings: [] };
     // A group that has missed evaluations may have been renamed, and then renamed back.
     const isContinued = previous !== null && atMs <= getCoveredUntilMs(previous, group);
     const rules = group.rules.filter(({ id }) => !isContinued || !wasEvaluated(previous.summary, id));
     if (rules.length === 0 || group.file === SYSTEM_FILE) return moved;
     const groupIdsByRule = await this.getDepartures();
-    const statesById = new Map<string, GroupState | null>();
+    const departedByGroup = new Map<string, readonly DepartedRule[]>();
     for (const rule of rules) {
-      const sources: GroupState[] = [];
-      for (const id of groupIdsByRule.get(rule.id) ?? []) {
-        if (!statesById.has(id)) statesById.set(id, await this.states.stored(id));
-        const source = statesById.get(id);
-        if (source && getLastEvaluatedMs(source, rule.id) > getLastEvaluatedMs(previous, rule.id)) sources.push(source);
-      }
-      sources.sort(ascending((source) => getLastEvaluatedMs(source, rule.id)));
-      for (const source of sources) this.addAlerts(moved, { rule, source, group, atMs });
+      const baseId = toBaseId(rule.id);
+      const groupIds = (groupIdsByRule.get(baseId) ?? []).filter((id) => id !== group.id);
+      for (const id of groupIds) if (!departedByGroup.has(id)) departedByGroup.set(id, await this.loadDeparted(id));
+      const departed = groupIds
+        .flatMap((id) => departedByGroup.get(id)!)
+        .filter((one) => one.baseId === baseId && one.evaluatedMs > getLastEvaluatedMs(previous, rule.id));
+      if (departed.length > 0) this.addAlerts(moved, rule, departed, { intervalMs: group.intervalMs, atMs });
     }
     return moved;
   }
 
-  /** Adds the alerts that a rule has in one of its old groups. They replace those of any group before it. */
-  private addAlerts(moved: MovedAlerts, { rule, source, group, atMs }: Move): void {
-    const intervalMs = Math.max(group.intervalMs, source.summary.intervalMs);
-    // The two groups are evaluated at different offsets, so a move takes up to two intervals without any downtime.
-    const gapMs = atMs - getLastEvaluatedMs(source, rule.id) - 2 * intervalMs;
-    const stored = markAllUnsent(source.alerts.get(rule.id) ?? NO_ALERTS);
-    const alerts = skipEvaluationGap(stored, gapMs, this.options.forOutageToleranceMs);
-    if (gapMs < LONG_DOWNTIME_MS && this.isSameRule(rule, source)) moved.adopted.set(rule.id, alerts);
-    else moved.candidates.set(rule.id, new Map([...(moved.candidates.get(rule.id) ?? []), ...alerts]));
-    moved.labelings.push(...(source.summary.labelings ?? []));
+  /** Adds the alerts of the `departed` rules that have the name and labels of `rule`. */
+  private addAlerts(
+    moved: MovedAlerts,
+    rule: Rule,
+    departed: readonly DepartedRule[],
+    { intervalMs, atMs }: { readonly intervalMs: number; readonly atMs: number },
+  ): void {
+    const inOrder = departed.toSorted(ascending('evaluatedMs'));
+    const predecessor = this.findPredecessor(rule, inOrder);
+    const candidates = new Map<string, TrackedAlert>();
+    for (const one of predecessor ? [predecessor] : inOrder) {
+      // The two groups are evaluated at different offsets, so a move takes up to two intervals without any downtime.
+      const gapMs = atMs - one.evaluatedMs - 2 * Math.max(intervalMs, one.summary.intervalMs);
+      const alerts = skipEvaluationGap(markAllUnsent(one.alerts), gapMs, this.options.forOutageToleranceMs);
+      if (one === predecessor && gapMs < LONG_DOWNTIME_MS) {
+        moved.adopted.set(rule.id, alerts);
+        moved.lastResults.set(rule.id, one.lastResult);
+        moved.labelings.push(...(one.summary.labelings ?? []));
+      } else for (const [key, alert] of alerts) candidates.set(key, alert);
+    }
+    if (candidates.size > 0) moved.candidates.set(rule.id, candidates);
   }
 
-  /** Rules with the same ID may differ in their expression, or be in groups that query different tenants. */
-  private isSameRule(rule: Rule, source: GroupState): boolean {
-    if (findLastResult(source, rule.id)?.expr !== hashExpression(rule)) return false;
-    const isTwin = ({ id, expr }: Rule) => id === rule.id && expr === rule.expr;
-    return countIf(this.active.groups, ({ rules }) => rules.some(isTwin)) === 1;
+  /**
+   * Returns the latest of the `departed` rules that is certainly the same as `rule`. Rules with the same name and labels
+   * may differ in their expressions, or be in groups that query different tenants.
+   */
+  private findPredecessor(rule: Rule, departed: readonly DepartedRule[]): DepartedRule | undefined {
+    if (departed.some(({ isConfiguredElsewhere }) => isConfiguredElsewhere)) return undefined;
+    const baseId = toBaseId(rule.id);
+    const namesakes = this.active.groups.flatMap(({ rules }) => rules.filter(({ id }) => id.startsWith(baseId)));
+    if (namesakes.length === 1 && departed.length === 1) return departed[0];
+    if (countIf(namesakes, ({ expr }) => expr === rule.expr) > 1) return undefined;
+    return departed.findLast(({ lastResult }) => lastResult.expr === hashExpression(rule));
+  }
+
+  private async loadDeparted(groupId: string): Promise<DepartedRule[]> {
+    const stored = await this.states.stored(groupId);
+    if (stored === null) return [];
+    const configured = this.active.groups.find(({ id }) => id === groupId);
+    const state = configured ? renumberDuplicates(stored, configured) : stored;
+    const peers = this.instances.live().filter(({ name }) => name !== this.instances.self.name);
+    const isConfiguredElsewhere =
+      !configured && peers.some(({ details }) => listsGroup(details?.[RULE_VERSIONS] ?? '', groupId));
+    return Array.from(state.alerts).flatMap(([id, alerts]) => {
+      const lastResult = findLastResult(state, id);
+      if (alerts.size === 0 || !lastResult || configured?.rules.some((rule) => rule.id === id)) return [];
+      const evaluatedMs = getLastEvaluatedMs(state, id);
+      return [{ baseId: toBaseId(id), alerts, lastResult, evaluatedMs, summary: state.summary, isConfiguredElsewhere }];
+    });
   }
 
   /** Reads the summaries of all groups only once after each start or reload, unless that fails. */
@@ -108,19 +164,10 @@ export class MovedRulesService {
     const groupsById = indexBy(groups, 'id');
     const groupIdsByRule = new Map<string, string[]>();
     for (const [at, groupId] of groupIds.entries()) {
-      const { rules = {}, orphans = {}, quiet } = latest[at]?.summary ?? {};
-      const stored = new Set([...Object.keys(rules), ...Object.keys(orphans), ...(quiet?.ids ?? [])]);
-      for (const { id } of groupsById.get(groupId)?.rules ?? []) stored.delete(id);
-      for (const ruleId of stored) appendTo(groupIdsByRule, ruleId, groupId);
+      const summary = latest[at]?.summary;
+      const baseIds = summary ? listDepartedBaseIds(summary, groupsById.get(groupId)?.rules ?? []) : [];
+      for (const baseId of baseIds) appendTo(groupIdsByRule, baseId, groupId);
     }
     return groupIdsByRule;
   }
-}
-
-/** A rule that `group` evaluates at `atMs`, and the state of a group that had it before. */
-interface Move {
-  readonly rule: Rule;
-  readonly source: GroupState;
-  readonly group: RuleGroup;
-  readonly atMs: number;
 }

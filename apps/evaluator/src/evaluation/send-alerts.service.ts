@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import { NO_LABELS } from '@tocsin/labels/label-set';
+import { labelSetsEqual, NO_LABELS } from '@tocsin/labels/label-set';
 import { InstanceRegistry } from '@tocsin/state/instance/instance-registry';
 import type { AlertMessage } from '@tocsin/state/queue/alerts.queue';
 import { OutageMode } from '../cluster/outage-mode';
@@ -31,6 +31,8 @@ interface OutgoingAlerts {
   readonly alerts?: ReadonlyMap<string, RuleAlerts>;
   /** The messages for rules that the group no longer has, with only the alerts' own labels. Default: none. */
   readonly removed?: readonly AlertMessage[];
+  /** Likewise, the firing alerts that another group sends now. Only their outdated labels are ended. Default: none. */
+  readonly takenOver?: readonly AlertMessage[];
   /** The time by which notifiers order the messages. Defaults to the evaluation time. */
   readonly slotMs?: number;
 }
@@ -75,14 +77,18 @@ export class SendAlertsService {
   }
 
   /** Returns the messages for the labels with which the alerts were sent before. */
-  private listOutdated(evaluation: SendingEvaluation, { alerts, removed = [] }: OutgoingAlerts): AlertMessage[] {
+  private listOutdated(
+    evaluation: SendingEvaluation,
+    { alerts, removed = [], takenOver = [] }: OutgoingAlerts,
+  ): AlertMessage[] {
     const { current, outdated, endsOutdated } = evaluation.labeling;
     const withOldLabels = (alert: AlertMessage) =>
       outdated.flatMap((old) => (alert.startsAtMs <= old.usedAtMs ? applyLabeling([alert], old) : []));
-    const ofRules = this.describeWithOwnLabels(evaluation, alerts ?? new Map()).flatMap((alert) => {
-      if (!endsOutdated) return withOldLabels(alert);
+    const own = this.describeWithOwnLabels(evaluation, alerts ?? new Map());
+    const ofRules = [...own, ...(endsOutdated ? takenOver : [])].flatMap((alert) => {
       const continuedBy = sentLabels(alert.labels, current.externalLabels, current.relabelConfigs);
-      return withOldLabels(alert).map((one) => endRelabeled(one, continuedBy, evaluation.evaluationTimeMs));
+      const changed = withOldLabels(alert).filter(({ labels }) => !continuedBy || !labelSetsEqual(labels, continuedBy));
+      return endsOutdated ? changed.map((one) => endRelabeled(one, continuedBy, evaluation.evaluationTimeMs)) : changed;
     });
     return [...ofRules, ...removed.flatMap(withOldLabels)];
   }

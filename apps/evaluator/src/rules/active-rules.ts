@@ -1,4 +1,5 @@
 import type { RelabelConfig } from '@tocsin/labels/relabel/relabel';
+import type { AlertmanagerConfig } from '@tocsin/prometheus-config/prometheus-config';
 import type { RuleGroup } from './rule-group';
 import type { ExternalSettings } from './rule-template';
 
@@ -9,8 +10,8 @@ export abstract class ActiveRules {
   abstract readonly external: ExternalSettings;
   /** The value of `alerting.alert_relabel_configs`. */
   abstract readonly relabelConfigs: readonly RelabelConfig[];
-  /** The `alert_relabel_configs` of each entry of `alerting.alertmanagers`. Defaults to none. */
-  abstract readonly alertmanagerRelabelConfigs?: readonly (readonly RelabelConfig[])[];
+  /** The entries of `alerting.alertmanagers`, which may relabel alerts too. Defaults to none. */
+  abstract readonly alertmanagers?: readonly AlertmanagerConfig[];
 }
 
 /** No groups, external labels, or relabeling. Dry runs start from this and replace what they have. */

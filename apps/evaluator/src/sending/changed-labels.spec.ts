@@ -36,7 +36,7 @@ describe('a stored labeling', () => {
     const relabelConfigs = parseRelabelConfigs(
       '[{ source_labels: [a], regex: "(?P<n>.)", target_label: b, replacement: "x${n}" }]',
     );
-    const text = encodeLabeling({ externalLabels: { c: '3' }, relabelConfigs, alertmanagerRelabelConfigs: [] });
+    const text = encodeLabeling({ externalLabels: { c: '3' }, relabelConfigs, alertmanagerRelabelConfigs: {} });
     const [sent] = applyLabeling([endRelabeled(firing({ a: '1' }), { a: '2' }, NOW_MS)], decodeLabeling(text)!);
     expect(sent?.labels).toEqual({ a: '1', b: 'x1', c: '3' });
     expect(sent?.resolution?.continuedBy).toEqual({ a: '2', b: 'x2', c: '3' });

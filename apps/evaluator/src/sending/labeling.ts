@@ -1,8 +1,10 @@
+import { filterEntries, mapValues } from '@tocsin/common/records';
 import { labels } from '@tocsin/common/stored.schema';
 import { fnv1a64Hex } from '@tocsin/labels/fingerprint';
 import { createLabels, type Labels, sortedNames } from '@tocsin/labels/label-set';
 import { ACTIONS, type RelabelConfig } from '@tocsin/labels/relabel/relabel';
 import { compileRelabelRegex, type RelabelRegex } from '@tocsin/labels/relabel/relabel-regex';
+import type { AlertmanagerConfig } from '@tocsin/prometheus-config/prometheus-config';
 import * as z from 'zod';
 import type { ActiveRules } from '../rules/active-rules';
 
@@ -11,17 +13,24 @@ export interface Labeling {
   readonly externalLabels: Labels;
   /** The value of `alerting.alert_relabel_configs`. */
   readonly relabelConfigs: readonly RelabelConfig[];
-  /** The `alert_relabel_configs` of each entry of `alerting.alertmanagers`, up to the last one that has any. */
-  readonly alertmanagerRelabelConfigs: readonly (readonly RelabelConfig[])[];
+  /** The `alert_relabel_configs` of each entry of `alerting.alertmanagers`, by `identifyAlertmanager`. */
+  readonly alertmanagerRelabelConfigs: Readonly<Record<string, readonly RelabelConfig[]>>;
 }
 
 /** The entry of `Instance.details` that has the result of `hashLabeling`. Version 0.7.0 doesn't publish it. */
 export const LABELING_HASH = 'labeling';
 
 /** Returns the labeling that is configured at this moment. */
-export function getLabeling({ external, relabelConfigs, alertmanagerRelabelConfigs: all = [] }: ActiveRules): Labeling {
-  const alertmanagerRelabelConfigs = all.slice(0, all.findLastIndex(({ length }) => length > 0) + 1);
+export function getLabeling({ external, relabelConfigs, alertmanagers = [] }: ActiveRules): Labeling {
+  const alertmanagerRelabelConfigs = Object.fromEntries(
+    alertmanagers.map((config) => [identifyAlertmanager(config), config.alertRelabelConfigs]),
+  );
   return { externalLabels: external.labels, relabelConfigs, alertmanagerRelabelConfigs };
+}
+
+/** Returns an ID for an entry of `alerting.alertmanagers` that depends on its targets, and not on its position. */
+export function identifyAlertmanager({ discoveries, alertsPath, relabelConfigs }: AlertmanagerConfig): string {
+  return fnv1a64Hex(JSON.stringify([discoveries, alertsPath, relabelConfigs]));
 }
 
 /** Serializes a labeling as JSON. Equal settings give the same text. */
@@ -30,13 +39,14 @@ export function encodeLabeling({ externalLabels, relabelConfigs, alertmanagerRel
   return JSON.stringify({
     externalLabels: createLabels(sortedNames(externalLabels).map((name) => [name, externalLabels[name]!])),
     relabelConfigs: encode(relabelConfigs),
-    alertmanagerRelabelConfigs: alertmanagerRelabelConfigs.map(encode),
+    alertmanagerRelabelConfigs: mapValues(alertmanagerRelabelConfigs, encode),
   });
 }
 
-/** Returns a short text by which evaluators compare their labelings. */
+/** Returns a short text by which evaluators compare their labelings. They may differ in where they send alerts. */
 export function hashLabeling(labeling: Labeling): string {
-  return fnv1a64Hex(encodeLabeling(labeling));
+  const alertmanagerRelabelConfigs = filterEntries(labeling.alertmanagerRelabelConfigs, (_, { length }) => length > 0);
+  return fnv1a64Hex(encodeLabeling({ ...labeling, alertmanagerRelabelConfigs }));
 }
 
 /** Parses the result of `encodeLabeling`. Returns null if it is corrupt, which must not stop the group's evaluations. */
@@ -73,5 +83,5 @@ const storedConfigs = z.array(
 const storedLabeling = z.object({
   externalLabels: labels,
   relabelConfigs: storedConfigs,
-  alertmanagerRelabelConfigs: z.array(storedConfigs),
+  alertmanagerRelabelConfigs: z.record(z.string(), storedConfigs),
 });

@@ -67,6 +67,8 @@ export interface NoDataState {
    * many metric names, which the datasource may reject next time. Version 0.7.0 stored nothing, which counts as `found`.
    */
   readonly evidence?: 'none' | 'found' | 'search' | undefined;
+  /** How long after `sinceMs` the wait for a check's result began, ms. Undefined once a check has had a result. */
+  readonly uncheckedAfterMs?: number | undefined;
 }
 
 /** The decision about an alert that dropped out of the query result: it has resolved, has no data, or has timed out. */

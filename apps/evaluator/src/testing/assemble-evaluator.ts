@@ -65,7 +65,7 @@ export function assembleEvaluator(setup: EvaluatorSetup): GroupEvaluator {
   return new EvaluateGroupService(
     states,
     new RestoreAlertsService(datasource, active, restoresFromSeries ? options : DRY_RUN_OPTIONS),
-    new MovedRulesService(setup.queue ?? { members: async () => [] }, states, active, options),
+    new MovedRulesService(setup.queue ?? { members: async () => [] }, states, active, instances, options),
     new EvaluateRuleService(datasource, missingAlerts, active, options, metrics, clock, log),
     new SystemRuleEvaluator(system, active, options, metrics, clock, log),
     destination,

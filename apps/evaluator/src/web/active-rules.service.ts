@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import type { RelabelConfig } from '@tocsin/labels/relabel/relabel';
+import type { AlertmanagerConfig } from '@tocsin/prometheus-config/prometheus-config';
 import { ActiveFiles } from '../config/evaluator-files.loader';
 import type { ActiveRules } from '../rules/active-rules';
 import type { RuleGroup } from '../rules/rule-group';
@@ -26,7 +27,7 @@ export class ActiveRulesService implements ActiveRules {
     return this.active.config.alertRelabelConfigs;
   }
 
-  get alertmanagerRelabelConfigs(): readonly (readonly RelabelConfig[])[] {
-    return this.active.config.alertmanagers.map(({ alertRelabelConfigs }) => alertRelabelConfigs);
+  get alertmanagers(): readonly AlertmanagerConfig[] {
+    return this.active.config.alertmanagers;
   }
 }

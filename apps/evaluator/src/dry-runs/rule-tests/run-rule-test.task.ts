@@ -166,7 +166,7 @@ class RuleTestRunner {
     return new EvaluateGroupService(
       states,
       new RestoreAlertsService(datasource, active, options),
-      new MovedRulesService({ members: async () => [] }, states, active, options),
+      new MovedRulesService({ members: async () => [] }, states, active, instances, options),
       new EvaluateRuleService(datasource, missingAlerts, active, options, metrics, clock, nullLog),
       new SystemRuleEvaluator(system, active, options, metrics, clock, nullLog),
       destination,

@@ -68,7 +68,14 @@ export class BackgroundChecks<Result extends object | boolean> {
     this.lateChecksByRule.delete(rule);
   }
 
-  private keepForLater(rule: Rule, result: Promise<Result>, askedAtMs: number): void {
+  /** Returns whether `run` would return the result of a check that an earlier evaluation started. */
+  hasLateResult({ previous }: CheckedEvaluation, rule: Rule): boolean {
+    const late = this.lateChecksByRule.get(rule);
+    return late?.isDone === true && late.askedAtMs === previous?.evaluationTimeMs;
+  }
+
+  /** Hands the result of a running check to the evaluation after the one at `askedAtMs`, or to a later one. */
+  keepForLater(rule: Rule, result: Promise<Result>, askedAtMs: number): void {
     const late: LateCheck<Result> = { result, isDone: false, askedAtMs };
     const markDone = () => (late.isDone = true);
     void result.then(markDone, markDone);

@@ -3,6 +3,7 @@ import { hasEntries } from '@tocsin/common/records';
 import { type Labels, toValuesKey } from '@tocsin/labels/label-set';
 import type { ScrapeFailure } from '@tocsin/promql-engine/metrics-store';
 import { type Datasource, NO_EXTRAS, type QueryExtras, type Sample } from '../../datasource/datasource';
+import { abortsOnPartialResponse } from '../../datasource/partial-response';
 import type { RejectedSearches } from './rejected-searches';
 import type { RemovedJobs } from './removed-jobs';
 
@@ -38,12 +39,17 @@ export class CheckQueries {
     /** The time of the rules' queries, epoch ms. */
     readonly atMs: number,
     private readonly signal: AbortSignal,
-    readonly extras: QueryExtras = NO_EXTRAS,
+    private readonly extras: QueryExtras = NO_EXTRAS,
   ) {
     this.datasource = datasource;
     this.scrapePools = scrapePools;
     this.rejectedSearches = rejectedSearches;
     this.send = query ?? datasource.query.bind(datasource);
+  }
+
+  /** Whether the queries fail while a store of the datasource is unavailable. */
+  get abortsOnPartial(): boolean {
+    return abortsOnPartialResponse(this.extras, this.datasource.urlParams);
   }
 
   /**
@@ -98,7 +104,9 @@ export class CheckQueries {
   private async query(expression: string, atMs: number): Promise<SeriesByLabels> {
     const result = await this.send(expression, atMs, this.signal, this.extras);
     if (result.kind === 'failed') {
-      const { reason, isRejected, isTooLarge } = result;
+      const { reason, rejectedWith, isTooLarge } = result;
+      // Thanos also responds with 422 when it aborts because a store is unavailable.
+      const isRejected = rejectedWith !== undefined && !(rejectedWith === 422 && this.abortsOnPartial);
       throw isRejected || isTooLarge ? new RejectedQueryError(reason) : new CheckQueryError(reason);
     }
     if (!result.isComplete) throw new CheckQueryError('the datasource returned partial data');

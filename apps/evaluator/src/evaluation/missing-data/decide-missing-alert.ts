@@ -134,8 +134,9 @@ export function decideMissingAlert(
   }
   const holding = evidence.endsAnyway ? [] : listHoldingTargets(alert, silent, atMs);
   const unavailable = holding.filter((target) => !isSeriesGone(target));
-  // A firing alert can wait until a doubt is settled. A pending one can't, because that would forget a dip.
-  if (alert.isPending && noData.evidence === 'none' && unavailable.every(({ why }) => why === 'late')) return OVER;
+  // A firing alert can wait for the next check. A pending one can't, because that would forget a dip.
+  const isSourceDown = unavailable.some(({ why }) => why !== 'late');
+  if (alert.isPending && noData.evidence === 'none' && !isSourceDown) return OVER;
   if (unavailable.length > 0) return withoutSamples(unavailable, noData, context);
   if (holding.some((target) => isUnrefuted(target, noData))) return holdWithoutData(null, noData, context);
   if (alert.hasPendingReplica && !alert.isPending) return { kind: 'no-data', noData: withEvidence(noData), text: null };
@@ -204,8 +205,11 @@ type GraceContext = Pick<MissingAlertDecisionContext, 'atMs' | 'graceMs'>;
  * Decides that an alert stays active because there is evidence that its data is missing, or that it times out if the
  * grace period is over. `text` is the reason to show to users, or null to leave the reason as it is.
  */
-export function holdWithoutData(text: string | null, before: NoDataState, { atMs, graceMs }: GraceContext): Verdict {
-  const noData = withEvidence(before);
+export function holdWithoutData(text: string | null, noData: NoDataState, context: GraceContext): Verdict {
+  return holdForGracePeriod(text, withEvidence(noData), context);
+}
+
+function holdForGracePeriod(text: string | null, noData: NoDataState, { atMs, graceMs }: GraceContext): Verdict {
   // Show no reason in the first evaluation without data, because a single failed scrape isn't worth mentioning.
   if (atMs <= noData.sinceMs) return { kind: 'no-data', noData, text: null };
   return atMs - noData.sinceMs < graceMs ? { kind: 'no-data', noData, text } : toTimedOutVerdict(graceMs);
@@ -239,16 +243,22 @@ interface UncheckedContext extends GraceContext {
  * pending alert starts over, and a firing one resolves after `MAX_UNCHECKED_MS` without being marked as having no data.
  */
 export function decideUnchecked(
-  { noData, isPending, failure, last }: UncheckedAlert,
+  { noData: stored, isPending, failure, last }: UncheckedAlert,
   context: UncheckedContext,
 ): Verdict {
+  // A check's decision is discarded if the rule's query has failed since, but its evidence still counts.
+  const isMissed = stored.evidence === 'none' && last?.kind === 'no-data' && last.noData.evidence !== 'none';
+  const noData = isMissed ? { ...stored, evidence: last.noData.evidence } : stored;
   if (noData.evidence === 'none' && isPending) return OVER;
   if (noData.evidence === 'none' && !context.requiresCheck) {
-    if (context.atMs - noData.sinceMs >= Math.min(MAX_UNCHECKED_MS, context.graceMs)) return OVER_UNCHECKED;
-    return { kind: 'no-data', noData, text: null, ...(!failure && { isBeingChecked: true }) };
+    const missingMs = context.atMs - noData.sinceMs;
+    const { uncheckedAfterMs = missingMs } = noData;
+    if (missingMs >= Math.min(uncheckedAfterMs + MAX_UNCHECKED_MS, context.graceMs)) return OVER_UNCHECKED;
+    const waiting = noData.uncheckedAfterMs === undefined ? { ...noData, uncheckedAfterMs } : noData;
+    return { kind: 'no-data', noData: waiting, text: null, ...(!failure && { isBeingChecked: true }) };
   }
   if (!failure) return holdUntilChecked(noData, last, context);
-  return holdWithoutData(`its data cannot be checked: ${failure.reason}`, noData, context);
+  return holdForGracePeriod(`its data cannot be checked: ${failure.reason}`, noData, context);
 }
 
 /**
@@ -257,7 +267,7 @@ export function decideUnchecked(
  */
 function holdUntilChecked(noData: NoDataState, last: CheckOutcome | undefined, context: GraceContext): Verdict {
   const isOverdue = last?.kind !== 'failed' && context.atMs - noData.sinceMs >= USUAL_DELAY_MS;
-  const verdict = holdWithoutData(isOverdue ? 'its data has not been checked yet' : null, noData, context);
+  const verdict = holdForGracePeriod(isOverdue ? 'its data has not been checked yet' : null, noData, context);
   const hasReason = last?.kind === 'no-data' && last.text !== null;
   if (verdict.kind !== 'no-data') return verdict;
   return { ...(hasReason ? last : verdict), noData, isBeingChecked: true };
@@ -329,8 +339,9 @@ function toResolution(
   return { because: 'no-result', value: describeValue(value, compared.threshold, annotations) };
 }
 
-/** Updates the state. Returns the same object if nothing has changed, which avoids a write. */
+/** Updates the state after a check. Returns the same object if nothing has changed, which avoids a write. */
 function changed(noData: NoDataState, endingTargets: number, backSinceMs: number | null): NoDataState {
+  const { uncheckedAfterMs, ...checked } = noData;
   const isSame = noData.endingTargets === endingTargets && noData.backSinceMs === backSinceMs;
-  return isSame ? noData : { ...noData, endingTargets, backSinceMs };
+  return isSame && uncheckedAfterMs === undefined ? noData : { ...checked, endingTargets, backSinceMs };
 }

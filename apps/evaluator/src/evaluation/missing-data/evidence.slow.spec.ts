@@ -26,7 +26,7 @@ const failChecksFrom =
 const rejectSearchesFrom =
   (from: number): Change =>
   (result, expr, minute) =>
-    expr.includes('__name__=~') && minute >= from ? { ...FAILED, isRejected: true } : result;
+    expr.includes('__name__=~') && minute >= from ? { ...FAILED, rejectedWith: 422 } : result;
 const markPartial: Change = (result) => (result.kind === 'vector' ? { ...result, isPartial: true } : result);
 
 /** Plays 20 minutes, and returns the changes that are sent. */
@@ -59,6 +59,11 @@ describe('if checks fail, a firing alert', () => {
   ])('keeps firing if %s', async (_, story) => {
     const changes = await play({ metrics: RECOVERS, change, ...story });
     expect(changes.at(-1)).toBe('6m a no data: its data cannot be checked: too busy');
+  });
+
+  it('gets another five minutes after each check that succeeds', async () => {
+    const once: Change = (result, expr, minute) => (minute === 8 ? result : change(result, expr, minute));
+    expect(await play({ metrics: { mem: '90x4 stale' }, change: once })).toEqual(['0m a firing', `14m a ${UNCHECKED}`]);
   });
 
   it("doesn't use up its five minutes while the rule's own query fails", async () => {
@@ -94,6 +99,11 @@ describe('if the datasource rejects searches over metric names, an alert', () =>
     ],
   ])('%s', async (_, metrics, expected) => {
     expect(await play({ metrics, change: rejectSearchesFrom(0) })).toEqual(['0m a firing', expected]);
+  });
+
+  it('keeps firing if the rejection may be the abort of a partial response', async () => {
+    const story = { metrics: { mem: '90x4 stale' }, change: rejectSearchesFrom(0), partial_response_strategy: 'abort' };
+    expect((await play(story)).at(-1)).toBe('6m a no data: its data cannot be checked: too busy');
   });
 
   it.each([EXPR, 'sum by (instance) (mem) > 80'])('of %s keeps what an earlier search has found', async (expr) => {
