@@ -85,6 +85,14 @@ describe('a pending alert that leaves the result', () => {
   ])('%s', async (_, from, expected) => {
     expect(await play({ rule, metrics, change: failChecksFrom(from) })).toEqual([expected]);
   });
+
+  it.each([
+    ['target', '1x2 _ 1x30'],
+    ['sender without up', '_'],
+  ])('starts over if its %s merely has no new sample yet', async (_, up) => {
+    const story = { rule: { ...rule, expr: 'max_over_time(mem[30s]) > 80' }, metrics: { mem: '90x2 _ 90x30', up } };
+    expect(await play(story)).toEqual(['9m a firing']);
+  });
 });
 
 describe('if the datasource rejects searches over metric names, an alert', () => {
