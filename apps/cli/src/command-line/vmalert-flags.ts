@@ -16,7 +16,7 @@ const ADVICE: readonly (readonly [name: RegExp, advice: string])[] = [
   [/^notifier\.blackhole$/, 'leave out --notifier.url, and set --notifier.queue=never'],
   [/^evaluationInterval$/, 'set global.evaluation_interval in prometheus.yml'],
   [/^external\.label$/, 'set global.external_labels in prometheus.yml'],
-  [/^(?:rule\.evalDelay|datasource\.lookback)$/, 'set global.rule_query_offset in prometheus.yml'],
+  [/^datasource\.lookback$/, 'use --rules.query-offset'],
   [/^rule\.defaultRuleType$/, 'use --rule.language=logsql for vlogs'],
   [/^rule\.validateExpressions$/, 'use --rule.language=any to turn the validation off'],
   [/^rule\.validateTemplates$/, 'not needed, because Tocsin always validates templates'],

@@ -45,6 +45,15 @@ describe('loadEvaluatorFiles', () => {
     });
   });
 
+  it("prefers a group's own offset to that of the flag, and the flag to the configuration", async () => {
+    const groups = '[{name: a}, {name: b, evaluation_delay: 2m}, {name: c, evaluation_delay: 2m, query_offset: 0s}]';
+    const ruleFiles = [await write('a.yml', `groups: ${groups}`)];
+    const configFile = await write('tocsin.yml', 'global: {rule_query_offset: 5s}');
+    expect(await load({ configFile, ruleFiles, queryOffsetMs: 60_000 })).toMatchObject({
+      files: { groups: [{ queryOffsetMs: 60_000 }, { queryOffsetMs: 120_000 }, { queryOffsetMs: 0 }], warnings: [] },
+    });
+  });
+
   it('adds rule files and Alertmanagers of flags to those of the configuration', async () => {
     await write('a.yml', 'groups: [{name: a}]');
     const rules = await write('b.rules', 'groups: [{name: b}, {name: c, query_offset: 0s}]');
