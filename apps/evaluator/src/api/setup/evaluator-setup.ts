@@ -33,6 +33,13 @@ export const NO_SAMPLES_PROBLEM: SetupProblem = {
   fix: 'set --datasource.url, or scrape or push metrics',
 };
 
+/** Cortex and Mimir treat a misspelled tenant as an empty one. */
+export const EMPTY_DATASOURCE_PROBLEM: SetupProblem = {
+  ...NO_SAMPLES_PROBLEM,
+  title: 'The datasource has no metrics',
+  fix: 'check --datasource.url and the tenant',
+};
+
 /** Reports the skipped recordings that alerts need. `missing` is null until the datasource has been asked for them. */
 export function checkRecordings(missing: readonly NeededRecording[] | null): SetupProblem[] {
   const subject = { kind: 'recording-missing', check: 'rules', fix: 'set --remote-write.url' } as const;

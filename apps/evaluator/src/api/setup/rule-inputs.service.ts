@@ -6,16 +6,25 @@ import { Clock } from '@tocsin/common/time/clock';
 import { formatPrometheusDuration } from '@tocsin/common/time/prometheus-duration';
 import { runInSlices } from '@tocsin/common/time/slices';
 import { SlowCheck } from '@tocsin/common/time/slow-check';
-import { Datasource, formatSeries, mayLackSeries } from '../../datasource/datasource';
+import { Datasource, formatSeries, isLogsQuery, mayLackSeries } from '../../datasource/datasource';
 import { DatasourceService } from '../../datasource/datasource.service';
 import { SeriesDestination } from '../../recording/series-writer';
 import { ALERT_SERIES, type RuleGroup } from '../../rules/rule-group';
 import { isRuleUrl, listLocalRuleFiles } from '../../rules/rule-texts.loader';
-import { checkRecordings, NO_DATASOURCE_PROBLEM, NO_RULE_FILES_PROBLEM, NO_SAMPLES_PROBLEM } from './evaluator-setup';
+import {
+  checkRecordings,
+  EMPTY_DATASOURCE_PROBLEM,
+  NO_DATASOURCE_PROBLEM,
+  NO_RULE_FILES_PROBLEM,
+  NO_SAMPLES_PROBLEM,
+} from './evaluator-setup';
 import { indexRecordings, listNeededRecordings, type NeededRecording, readRecordedNames } from './needed-recordings';
 
 /** The pause between two searches for recordings. It grows with the number of queries that a search takes. */
 const PAUSE_MS = { min: 10_000, perQuery: 1_000 };
+
+/** The pause before a remote datasource that couldn't list its metrics is asked again, ms. */
+const RETRY_MS = 10 * 60_000;
 
 /** Source: the default of Prometheus's `--query.lookback-delta`. */
 const LOOKBACK_MS = 5 * 60_000;
@@ -30,6 +39,7 @@ export class RuleInputsService {
   /** The metrics that rules have written before the first real sample, including rules that a reload has removed. */
   private readonly written = new Set<string>(ALERT_SERIES);
   private hasHadSamples = false;
+  private samplesPauseMs = PAUSE_MS.min;
   private pauseMs = PAUSE_MS.min;
 
   constructor(
@@ -57,23 +67,43 @@ export class RuleInputsService {
       this.hasHadSamples ||= (await this.samples.read(groups, 0)) === true;
       return this.hasHadSamples ? [] : [NO_SAMPLES_PROBLEM];
     }
-    return this.destination.writer === null ? checkRecordings(await this.recordings.read(groups, this.pauseMs)) : [];
+    const [isEmpty, missing] = await Promise.all([
+      this.isRemoteEmpty(groups),
+      this.destination.writer === null ? this.recordings.read(groups, this.pauseMs) : [],
+    ]);
+    return [...(isEmpty ? [EMPTY_DATASOURCE_PROBLEM] : []), ...checkRecordings(missing)];
   }
 
-  /** Returns whether the built-in metrics store has a metric that no rule has written. */
-  private async hasSamples(groups: readonly RuleGroup[]): Promise<boolean> {
+  /** Returns true only if the datasource has said that it has no metrics. After the first one, it isn't asked again. */
+  private async isRemoteEmpty(groups: readonly RuleGroup[]): Promise<boolean> {
+    if (this.hasHadSamples || !groups.some(readsDefaultTenant)) return false;
+    const hasSamples = await this.samples.read(groups, this.samplesPauseMs);
+    this.hasHadSamples ||= hasSamples === true;
+    this.samplesPauseMs = hasSamples === null ? RETRY_MS : PAUSE_MS.min;
+    return hasSamples === false;
+  }
+
+  /** Returns whether the datasource has a metric that no rule has written. Null if it can't tell. */
+  private async hasSamples(groups: readonly RuleGroup[]): Promise<boolean | null> {
     const { written } = this;
     for (const name of indexRecordings(groups).keys()) written.add(name);
-    const response = await this.sources.metricsStore?.handle({
-      method: 'GET',
-      path: '/api/v1/label/__name__/values',
-      search: `limit=${written.size + 1}`,
-      headers: {},
-      body: new Uint8Array(),
-    });
-    const body = parseJson(Buffer.from(response?.body ?? '').toString());
-    const names = isRecord(body) ? body['data'] : null;
-    return Array.isArray(names) && names.some((name) => !written.has(String(name)));
+    const body = parseJson(await this.fetchMetricNames(written.size + 1));
+    if (!isRecord(body) || !Array.isArray(body['data'])) return null;
+    if (body['data'].some((name) => !written.has(String(name)))) return true;
+    const hasWarnings = Array.isArray(body['warnings']) && body['warnings'].length > 0;
+    return hasWarnings || body['isPartial'] === true ? null : false;
+  }
+
+  /** Returns the body of the datasource's list of metric names, or '' if the request fails. */
+  private async fetchMetricNames(limit: number): Promise<string> {
+    const { connection, metricsStore } = this.sources;
+    const request = { path: '/api/v1/label/__name__/values', search: `limit=${limit}` };
+    if (connection?.kind === 'remote') {
+      const response = await connection.servers.getOptional({ ...request, signal: this.stopping.signal });
+      return response.kind === 'success' ? response.body : '';
+    }
+    const response = await metricsStore?.handle({ ...request, method: 'GET', headers: {}, body: new Uint8Array() });
+    return Buffer.from(response?.body ?? '').toString();
   }
 
   /** Returns the recordings that alerts read and the datasource lacks. Null if it knows of none, but couldn't check all. */
@@ -113,6 +143,12 @@ export class RuleInputsService {
     if (result.samples.length > 0) return true;
     return mayLackSeries(result) ? null : false;
   }
+}
+
+/** Returns false for a group that reads no metrics, or whose own headers or parameters may select another tenant. */
+function readsDefaultTenant({ rules, queryExtras }: RuleGroup): boolean {
+  const hasExtras = isLogsQuery(queryExtras) || queryExtras.headers.length + queryExtras.params.length > 0;
+  return !hasExtras && rules.some(({ reads }) => reads?.length !== 0);
 }
 
 /** Returns false if there are no patterns, as with an evaluator that isn't meant to have rules. */
