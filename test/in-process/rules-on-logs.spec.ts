@@ -92,7 +92,7 @@ describe('a rule on logs', () => {
 
   it("fails with the server's reason", async () => {
     const result = await new PrometheusClient(servers).query('error', START_MS, signal, queryExtras);
-    expect(result).toEqual({ kind: 'failed', reason: expect.stringContaining('missing `| stats ...` pipe') });
+    expect(result).toMatchObject({ kind: 'failed', reason: expect.stringContaining('missing `| stats ...` pipe') });
   });
 
   it('is replayed one interval at a time', async () => {

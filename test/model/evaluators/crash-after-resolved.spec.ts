@@ -104,9 +104,9 @@ describe.each([30 * SECOND, MINUTE, 5 * MINUTE])('after a crash, with an interva
     expect(known).toEqual(ONCE);
   });
 
-  it('an alert that has not resolved does not expire while its check hangs', async () => {
+  it('an alert whose target was found down does not expire while its check hangs', async () => {
     const targetIsDown = { mem: '90x9 stale', up: '1x9 0x40', intervalMs };
-    const { known } = await play({ ...targetIsDown, checkQueryMs: Infinity, diesAtMs: 5 * MINUTE });
+    const { known } = await play({ ...targetIsDown, checkQueryMs: Infinity, diesAtMs: 15 * MINUTE });
     expect(known).toEqual(['firing']);
   });
 });

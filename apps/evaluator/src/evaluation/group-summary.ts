@@ -3,7 +3,7 @@ import { hasEntries } from '@tocsin/common/records';
 import { excerpt } from '@tocsin/http/client/http-result';
 import type { Rule, RuleGroup } from '../rules/rule-group';
 import type { RuleAlerts } from '../state/alert-state';
-import type { ChangedRules, GroupState, LatestEvaluation } from '../state/group-states.service';
+import type { ChangedRules, GroupState } from '../state/group-states.service';
 import type { RestoredAlerts } from '../state/restored-alerts';
 import {
   type GroupSummary,
@@ -63,13 +63,6 @@ export function summarizeEvaluation(
  */
 export function listNewRules({ rules }: RuleGroup, prev: GroupState | null): readonly Rule[] {
   return prev === null || prev.isCopy ? rules : rules.filter(({ id }) => !wasEvaluated(prev.summary, id));
-}
-
-/** Returns when a group last evaluated a rule, epoch ms, or -Infinity if its state knows nothing of the rule. */
-export function getLastEvaluatedMs(latest: LatestEvaluation | null, ruleId: string): number {
-  if (latest === null) return -Infinity;
-  const { summary, evaluationTimeMs } = latest;
-  return wasEvaluated(summary, ruleId) ? evaluationTimeMs : (summary.orphanResults?.[ruleId]?.atMs ?? -Infinity);
 }
 
 /** Returns the alerts and series of all rules, updated with the results of an evaluation. */

@@ -11,7 +11,7 @@ import { skipEvaluationGap } from '../state/advance-rule';
 import { markAllUnsent, type RuleAlerts, type TrackedAlert } from '../state/alert-state';
 import { StoredGroupIds } from '../state/evaluation-queue';
 import { EVALUATION_PARTITION } from '../state/evaluation-queue-names';
-import { type GroupState, GroupStatesService } from '../state/group-states.service';
+import { getLastEvaluatedMs, type GroupState, GroupStatesService } from '../state/group-states.service';
 import {
   type DatedResult,
   findLastResult,
@@ -22,7 +22,7 @@ import {
 import { listDepartedBaseIds, renumberDuplicates } from './duplicate-rules';
 import { hashExpression } from './evaluation';
 import { EvaluationOptions } from './evaluation-options';
-import { getCoveredUntilMs, getLastEvaluatedMs } from './group-summary';
+import { getCoveredUntilMs } from './group-summary';
 
 /** The alerts that rules bring along from the groups that they have left, by rule ID. */
 export interface MovedAlerts {
