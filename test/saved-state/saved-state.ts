@@ -42,6 +42,10 @@ const ADDED_FIELDS: ReadonlySet<string> = new Set([
   'progress',
   'hasNoStepsLeft',
   'downSinceMs',
+  // The settings with which a rule group has sent its alerts.
+  ...['labelings', 'settings', 'usedAtMs', 'externalLabels', 'relabelConfigs', 'alertmanagerRelabelConfigs'],
+  // What the checks of a missing alert have found.
+  ...['evidence', 'uncheckedAfterMs'],
   // How `saveKeys` writes a block of history.
   'base64',
   // The request that a program did not accept.

@@ -22,6 +22,8 @@ interface Scenario {
   readonly intervalMs: number;
   /** How long the second evaluator's queries take, other than the rule's own. */
   readonly checkQueryMs: number;
+  /** Until then, those queries take no time. Default 0. */
+  readonly slowFromMs?: number;
   /** When the first evaluator dies. By default, it dies right after it has sent "resolved". */
   readonly diesAtMs?: number;
 }
@@ -30,13 +32,13 @@ interface Scenario {
  * Lets an evaluator die between sending alerts and saving their state, and another one repeat that evaluation.
  * Returns the changes of the alert in the messages, which is what Alertmanager would see, and in Tocsin's notifier.
  */
-async function play({ mem, up, intervalMs, checkQueryMs, diesAtMs }: Scenario) {
+async function play({ mem, up, intervalMs, checkQueryMs, slowFromMs = 0, diesAtMs }: Scenario) {
   const clock = new FakeClock(0);
   const series = loadSeries([`mem{job="node",instance="a"} ${mem}`, `up{job="node",instance="a"} ${up}`]);
   const fast: Datasource = new SeriesDatasource(series.all);
   const slow: Datasource = {
     query: async (expr, atMs, signal) => {
-      if (expr !== EXPR) await sleep(clock, checkQueryMs);
+      if (expr !== EXPR && atMs >= slowFromMs) await sleep(clock, checkQueryMs);
       return fast.query(expr, atMs, signal);
     },
   };
@@ -106,7 +108,12 @@ describe.each([30 * SECOND, MINUTE, 5 * MINUTE])('after a crash, with an interva
 
   it('an alert whose target was found down does not expire while its check hangs', async () => {
     const targetIsDown = { mem: '90x9 stale', up: '1x9 0x40', intervalMs };
-    const { known } = await play({ ...targetIsDown, checkQueryMs: Infinity, diesAtMs: 15 * MINUTE });
+    const { known } = await play({
+      ...targetIsDown,
+      checkQueryMs: Infinity,
+      slowFromMs: 15 * MINUTE,
+      diesAtMs: 5 * MINUTE,
+    });
     expect(known).toEqual(['firing']);
   });
 });

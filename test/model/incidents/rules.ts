@@ -18,7 +18,9 @@ export interface PlayedDays {
   readonly isLooping: boolean;
 }
 
-/** After the last step of a policy has failed, the steps start again this much later (rule 4 of the on-call reference). */
+/**
+ * After the last step of a policy has failed, the steps start again this much later (rule 4 of the on-call reference).
+ */
 const RESTART_WAIT_MS = 10 * MINUTE_MS;
 
 /** Returns a line for each time that an incident was in a wrong state, or that a team was woken for nothing. */
@@ -51,7 +53,9 @@ function listSwallowedPages(alert: string, { settings, own, escalated }: PlayedD
   ];
 }
 
-/** If nothing fails, the incident is acknowledged while all alerts are. Otherwise, never acknowledging it would pass. */
+/**
+ * If nothing fails, the incident is acknowledged while all alerts are. Otherwise, never acknowledging it would pass.
+ */
 function listMissingAcknowledgements({ settings, own }: PlayedDays, truth: Truth): string[] {
   if (truth.faults.length > 0) return [];
   return ALERTS.flatMap((alert) => {
@@ -80,7 +84,9 @@ function getWaitMs({ groupWaitMs, groupIntervalMs }: Settings): number {
   return Math.max(groupWaitMs, groupIntervalMs) + MINUTE_MS;
 }
 
-/** Checks the incident throughout each of `spans`, except for its first `waitMs`, and until `waitMs` after an excuse. */
+/**
+ * Checks the incident throughout each of `spans`, except for its first `waitMs`, and until `waitMs` after an excuse.
+ */
 function findWrongStates(
   service: IncidentService,
   expected: IncidentState,

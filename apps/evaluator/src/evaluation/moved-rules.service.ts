@@ -118,8 +118,8 @@ export class MovedRulesService {
   }
 
   /**
-   * Returns the latest of the `departed` rules that is certainly the same as `rule`. Rules with the same name and labels
-   * may differ in their expressions, or be in groups that query different tenants.
+   * Returns the latest of the `departed` rules that is certainly the same as `rule`. Rules with the same name and
+   * labels may differ in their expressions, or be in groups that query different tenants.
    */
   private findPredecessor(rule: Rule, departed: readonly DepartedRule[]): DepartedRule | undefined {
     if (departed.some(({ isConfiguredElsewhere }) => isConfiguredElsewhere)) return undefined;

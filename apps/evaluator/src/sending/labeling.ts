@@ -49,7 +49,9 @@ export function hashLabeling(labeling: Labeling): string {
   return fnv1a64Hex(encodeLabeling({ ...labeling, alertmanagerRelabelConfigs }));
 }
 
-/** Parses the result of `encodeLabeling`. Returns null if it is corrupt, which must not stop the group's evaluations. */
+/**
+ * Parses the result of `encodeLabeling`. Returns null if it is corrupt, which must not stop the group's evaluations.
+ */
 export function decodeLabeling(text: string): Labeling | null {
   try {
     return storedLabeling.parse(JSON.parse(text));

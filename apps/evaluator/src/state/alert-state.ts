@@ -64,7 +64,8 @@ export interface NoDataState {
   readonly endingTargets: number;
   /**
    * Whether a finished check has found a reason to keep the alert: `none` so far, `found`, or found by a `search` over
-   * many metric names, which the datasource may reject next time. Version 0.7.0 stored nothing, which counts as `found`.
+   * many metric names, which the datasource may reject next time. Version 0.7.0 stored nothing, which counts as
+   * `found`.
    */
   readonly evidence?: 'none' | 'found' | 'search' | undefined;
   /** How long after `sinceMs` the wait for a check's result began, ms. Undefined once a check has had a result. */

@@ -32,8 +32,8 @@ export interface DueRunnerOptions {
    */
   readonly handle: (claims: readonly LeasedClaim[]) => Promise<void>;
   /**
-   * Selects the entries that overtake a backlog from the IDs of all that are due, most urgent first. By default, entries
-   * are taken only in the order of their due times.
+   * Selects the entries that overtake a backlog from the IDs of all that are due, most urgent first. By default,
+   * entries are taken only in the order of their due times.
    */
   readonly selectOvertaking?: (dueIds: readonly string[]) => readonly string[];
   /** Returns whether the runner may take work from the queue right now. */
@@ -66,7 +66,9 @@ const CHECK_MS = 10_000;
 const MAX_CLAIMS = 256;
 /** The queue has a backlog if its next entry is this late. It is also the shortest time between two searches of it. */
 const BACKLOG_MS = 200;
-/** The pause after searching a backlog, for each of its entries. It limits searches to a few percent of the CPU time. */
+/**
+ * The pause after searching a backlog, for each of its entries. It limits searches to a few percent of the CPU time.
+ */
 const SEARCH_PAUSE_PER_ENTRY_MS = 0.015;
 
 /**

@@ -184,7 +184,9 @@ export function listHoldingTargets(alert: MissingAlert, silent: readonly SilentT
   });
 }
 
-/** Returns whether an earlier search found the alert's source unavailable, and the datasource now rejects the search. */
+/**
+ * Returns whether an earlier search found the alert's source unavailable, and the datasource now rejects the search.
+ */
 function isUnrefuted({ search }: SilentTarget, { evidence }: NoDataState): boolean {
   return search === 'rejected' && evidence === 'search';
 }
